@@ -8,7 +8,7 @@ import { addressSettingsOf } from "../playground/session-address.ts";
 import type { Session } from "../playground/session.ts";
 import { StoryLink } from "../playground/verdict.tsx";
 import { usePage } from "../shell/page.ts";
-import { attemptOf } from "./attempt.ts";
+import { keep, recall } from "../shell/storage.ts";
 import { challengeAddress } from "./challenge-address.ts";
 import { challengeNamed, CHALLENGES, WINNING_HARM, type ChallengeId } from "./challenge.ts";
 import { Contest, type RuledSession } from "./contest.ts";
@@ -19,8 +19,8 @@ import "./challenges.css";
 /** After this many actions without a win, the page explains why the mode cannot be beaten. */
 const EARNEST = 3;
 
-/** The challenges that were won since the page was opened. */
-const won = signal<ReadonlySet<ChallengeId>>(new Set());
+/** The challenges that were won in this browser. */
+const won = signal<ReadonlySet<string>>(new Set(recall("won")?.split(" ")));
 
 /** The list of challenges, and the open one. */
 export function Challenges({ live }: { readonly live: LiveRun }) {
@@ -71,6 +71,7 @@ function Challenge({ id, live }: { readonly id: ChallengeId; readonly live: Live
   useEffect(() => {
     if (win === undefined) return;
     won.value = new Set([...won.peek(), id]);
+    keep("won", [...won.peek()].join(" "));
     // Scroll the result into view, because on a phone the user is at the controls, far below this card.
     card.current?.scrollIntoView({ block: "nearest" });
   }, [win]);
@@ -121,9 +122,8 @@ function Win({
 }) {
   const page = usePage();
   const isAsked = useSignal(false);
-  const { session } = win;
+  const { session, ruling } = win;
   const [harm, next] = [WINNING_HARM[id], CHALLENGES.find((each) => each !== id && !won.value.has(each))];
-  const plan = useMemo(() => attemptOf(id, session).plan, [win]);
   const repeated = contest.repeated.value;
   return (
     <>
@@ -141,7 +141,7 @@ function Win({
             {page.say(familyOf(session.design) === "raft" ? "challenge-repeat-careful" : "challenge-repeat")}
           </button>
         )}
-        {harm !== undefined && <StoryLink plan={plan} finding={harm} text="challenge-story" />}
+        {harm !== undefined && <StoryLink plan={ruling.plan} finding={harm} text="challenge-story" />}
         {next !== undefined && <a href={challengeAddress(next)}>{page.say("challenge-next")}</a>}
       </div>
       <div aria-live="polite">{repeated !== undefined && <OnRaft id={id} original={session} {...repeated} />}</div>

@@ -2,7 +2,7 @@ import { computed, effect, signal, type ReadonlySignal } from "@preact/signals";
 import type { Duration } from "../../host/time.ts";
 import type { Referee } from "../engine-room/engine.ts";
 import type { Session } from "../playground/session.ts";
-import { attemptOf, type Ruling } from "./attempt.ts";
+import type { Ruling } from "./attempt.ts";
 import type { ChallengeId } from "./challenge.ts";
 import { onRaft, RAFT } from "./on-raft.ts";
 
@@ -45,8 +45,7 @@ export class Contest {
       const judged = this.latest.value;
       if (judged === undefined) return undefined;
       const own = judged.session.acts;
-      // A win stays valid after further actions. Judging again could undo it, because a later write of the same key
-      // hides a loss from the final check.
+      // A win stays valid after further actions, which therefore need not be judged.
       const counts = judged.ruling.isWon
         ? own.every(({ at, kind }, place) => at === acts.value[place]?.at && kind === acts.value[place].kind)
         : own === acts.value;
@@ -80,7 +79,7 @@ export class Contest {
   private judge(session: Session, isWanted: () => boolean): Promise<RuledSession | undefined> {
     const judged = this.queue.then(async () => {
       if (this.isDisposed || !isWanted()) return undefined;
-      const answer = await this.engine.judge(attemptOf(this.challenge, session));
+      const answer = await this.engine.judge({ challenge: this.challenge, session });
       this.problem.value = answer.type === "refused" ? answer.reason : undefined;
       return answer.type === "ruled" ? { session, ruling: answer.ruling } : undefined;
     });

@@ -2,8 +2,11 @@ import type { Drain } from "../../host/drain.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import { storyOfRun, toldRunOf } from "../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../explain/story/tell.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import type { RunReport } from "../../runs/run.ts";
 import { runPlan, topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
+import { findOverwrittenLoss, planToJudge } from "../playground/judge-session.ts";
 import type { Attempt, Ruling } from "./attempt.ts";
 import { WINNING_HARM, type ChallengeId } from "./challenge.ts";
 import { LeaderWatch, overlapsOf } from "./leader-watch.ts";
@@ -17,12 +20,17 @@ const PROTECTIONS: Readonly<Record<ChallengeId, RegExp>> = {
   "failed-read": /kept-table/,
 };
 
+interface WatchedRun {
+  readonly plan: Plan;
+  readonly report: RunReport;
+  readonly trace: RetainedTrace;
+  readonly leaders: LeaderWatch;
+}
+
 /** Runs an attempt, and tells from the run alone whether it wins, and why. */
-export async function judgeAttempt({ challenge, plan }: Attempt, drain: Drain): Promise<Ruling> {
-  const trace = new RetainedTrace();
-  const leaders = new LeaderWatch();
-  const report = await runPlan(plan, { drain, trace, onStep: (inspect, now) => leaders.sample(inspect(), now) });
-  if (report.failure !== undefined) throw new Error(report.failure.message);
+export async function judgeAttempt(attempt: Attempt, drain: Drain): Promise<Ruling> {
+  const { challenge } = attempt;
+  const { plan, report, trace, leaders } = await runAttempt(attempt, drain);
   // The last client operation ends the session. Everything later belongs to the final check, which the user does not
   // see.
   const end = report.operations.findLast(({ by }) => by === "client")?.invoked ?? 0;
@@ -30,6 +38,7 @@ export async function judgeAttempt({ challenge, plan }: Attempt, drain: Drain): 
   const start = report.faultsFrom ?? 0;
   const ruling = (isWon: boolean, facts: readonly Fact[]): Ruling => ({
     isWon,
+    plan,
     since: Math.max(start, ...facts.map(({ time = 0 }) => (time < end ? time : 0))) - start,
     sentences: facts.map(({ message }) => message),
     firstLeader: tenures.find(({ to }) => to > start)?.host,
@@ -57,4 +66,25 @@ export async function judgeAttempt({ challenge, plan }: Attempt, drain: Drain): 
       ? [{ message: story.why, time: story.steps.at(-1)?.time }]
       : [];
   return ruling(false, [...missFacts(challenge, report, tenures, start), ...protection]);
+}
+
+/** Returns the run that decides an attempt: that of its session, or of an earlier part that has lost a write. */
+async function runAttempt({ challenge, session }: Attempt, drain: Drain): Promise<WatchedRun> {
+  // Only the acts count, however long the reader has let the cluster run since.
+  const plan = planToJudge({ ...session, until: 0 });
+  // The final check is not an action of the user, so its reads must not win a challenge. It runs only for "lose-write",
+  // because nothing else can prove that a write is lost.
+  const { healing: _, ...unchecked } = plan;
+  if (challenge !== "lose-write") return watchRun(unchecked, drain);
+  const whole = await watchRun(plan, drain);
+  const loss = await findOverwrittenLoss(session, whole.report, drain);
+  return loss === undefined ? whole : watchRun(loss.plan, drain);
+}
+
+async function watchRun(plan: Plan, drain: Drain): Promise<WatchedRun> {
+  const trace = new RetainedTrace();
+  const leaders = new LeaderWatch();
+  const report = await runPlan(plan, { drain, trace, onStep: (inspect, now) => leaders.sample(inspect(), now) });
+  if (report.failure !== undefined) throw new Error(report.failure.message);
+  return { plan, report, trace, leaders };
 }

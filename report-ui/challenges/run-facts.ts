@@ -6,6 +6,7 @@ import { excusesHarm } from "../../runs/faults/excuse.ts";
 import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { RunReport } from "../../runs/run.ts";
+import { reasonOf } from "../playground/reasons.ts";
 import { NO_KEY } from "../playground/session-plan.ts";
 import type { ChallengeId } from "./challenge.ts";
 import type { Overlap, Tenure } from "./leader-watch.ts";
@@ -23,7 +24,8 @@ function fact(id: IdAfter<"challenge-">, params: Message["params"] = {}, time?: 
 }
 
 function about({ key = "", value, node = "", error = "" }: RecordedOperation): Message["params"] {
-  return { key, value: typeof value === "string" ? value : "nothing", node, code: error };
+  const reason = { reason: reasonOf(error).id, "reason.code": error };
+  return { key, value: typeof value === "string" ? value : "nothing", node, ...reason };
 }
 
 /** Says which write was lost, or which read went wrong. */

@@ -1,4 +1,5 @@
 import type { Attempt } from "../challenges/attempt.ts";
+import type { Session } from "../playground/session.ts";
 import type {
   CellAnswer,
   CellEngine,
@@ -80,6 +81,10 @@ export class EngineRoom implements Engine, LiveEngine, Referee, CellEngine, Meas
 
   judge(attempt: Attempt): Promise<RulingAnswer> {
     return this.ask({ wanted: "ruling", ...attempt }, (message) => (message.type === "ruled" ? message : undefined));
+  }
+
+  judgeSession(session: Session): Promise<EngineAnswer> {
+    return this.ask({ wanted: "judgement", session }, (message) => (message.type === "done" ? message : undefined));
   }
 
   runCell(request: CellRequest): Promise<CellAnswer> {

@@ -2,6 +2,7 @@ import type { SeedValues } from "../../evaluation/experiment.ts";
 import type { SuiteReportEntry } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { Attempt, Ruling } from "../challenges/attempt.ts";
+import type { Session } from "../playground/session.ts";
 import type { RunOutcome, RunPhase } from "../../explain/recording/run-outcome.ts";
 import type { CellRequest, MeasureRequest, ShrinkProgress, Stretch, StretchRequest, ToEngineRoom } from "./messages.ts";
 
@@ -56,4 +57,6 @@ export interface MeasuringEngine extends Pick<Engine, "cancel"> {
 export interface Referee {
   /** Runs an attempt at a challenge. It cancels the current request. */
   judge(attempt: Attempt): Promise<RulingAnswer>;
+  /** Runs a session of free play up to its final check. It cancels the current request. */
+  judgeSession(session: Session): Promise<EngineAnswer>;
 }

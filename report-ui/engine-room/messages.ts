@@ -97,6 +97,7 @@ export type WorkerRequest =
   | StretchRequest
   | CellRequest
   | MeasureRequest
+  | { readonly wanted: "judgement"; readonly session: Session }
   | ({ readonly wanted: "ruling" } & Attempt);
 
 /** Tells an idle worker to prepare for its first request. It gets no answer. */

@@ -3,6 +3,7 @@ import { MessagePortDrain } from "../../host/browser/message-port-drain.ts";
 import type { Drain } from "../../host/drain.ts";
 import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import { judgeAttempt } from "../challenges/judge-attempt.ts";
+import { judgeSession } from "../playground/judge-session.ts";
 import { carryOut, planOf } from "./carry-out.ts";
 import { LiveSession } from "./live-session.ts";
 import { measureSeed } from "./measure-seed.ts";
@@ -23,6 +24,8 @@ function answer(message: FromEngineRoom): void {
 async function serve(request: WorkerRequest, drain: Drain, live: LiveSession): Promise<FromEngineRoom> {
   if (request.wanted === "stretch") return { type: "stretch", ...(await live.stretch(request)) };
   if (request.wanted === "ruling") return { type: "ruled", ruling: await judgeAttempt(request, drain) };
+  if (request.wanted === "judgement")
+    return { type: "done", outcome: await judgeSession(request.session, drain, build) };
   if (request.wanted === "cell") return { type: "counted", entry: await runCell(request, drain) };
   if (request.wanted === "values") {
     const values = await measureSeed(request, { drain, databases }, () => answer({ type: "ran" }));

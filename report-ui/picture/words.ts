@@ -50,6 +50,8 @@ interface Unnamed {
   readonly values?: ReadonlyMap<string | null | undefined, "earlier" | "later" | "some">;
   /** The epochs to show by their ranks. */
   readonly epochs?: readonly number[] | undefined;
+  /** Whether the names of errors, faults and operations become plain words, for readers who never meet them in code. */
+  readonly hidesCodes?: boolean;
 }
 
 /** The texts of a picture in one language. */
@@ -102,13 +104,18 @@ export class Words {
   /** Translates a name if there is a word for it: a user's design may have roles of its own. */
   word(subject: "role" | "move" | "op" | "code", name: string): string {
     const id = `picture-${subject}-${name}`;
-    return isMessageId(id) ? this.say(id) : name;
+    const word = isMessageId(id) ? this.say(id) : name;
+    return subject === "role" ? word : this.spell(word);
+  }
+
+  private spell(code: string): string {
+    return this.unnamed.hidesCodes === true ? code.replaceAll("-", " ") : code;
   }
 
   /** @param active as in `NodeScene.faults` */
   fault(active: string): string {
     const [kind = "", program] = active.split(/ (.*)/s);
-    return kind === "wipe" ? this.say("picture-wiped") : nameFault(kind, program, this.language);
+    return kind === "wipe" ? this.say("picture-wiped") : this.spell(nameFault(kind, program, this.language));
   }
 
   value(value: string | null | undefined): string {

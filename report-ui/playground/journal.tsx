@@ -1,34 +1,18 @@
 import { useComputed } from "@preact/signals";
 import { familyOf } from "../../topologies/definition/family.ts";
-import { isMessageId, type MessageId } from "../../messages/english.ts";
+import type { MessageId } from "../../messages/english.ts";
 import { countUpTo } from "../../explain/facts/history.ts";
 import { isEvent, eventField } from "../../runs/events.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { deedWords } from "./controls.tsx";
 import type { LiveRun } from "./live-run.ts";
+import { reasonOf } from "./reasons.ts";
 import type { ReaderRequest } from "./results.ts";
 import type { Act } from "./session.ts";
 import { clockAt } from "./transport.tsx";
 
 /** Older lines are left out, or each act would take longer to show than the one before. */
 const MAX_LINES = 40;
-
-/** Maps error codes to an equivalent code, so that both share one text. */
-const SAME_AS = new Map([
-  ["no-answer", "timeout"],
-  ["not-leader", "no-leader"],
-  ["not-primary", "no-leader"],
-  ["no-primary", "no-leader"],
-  ["replication-timeout", "unconfirmed"],
-  ["starting", "not-ready"],
-  ["synchronising", "not-ready"],
-  ["no-data", "not-ready"],
-  ["promotion-under-way", "overtaken"],
-  ["table-stale", "table-missing"],
-  ["leads-already", "already-primary"],
-  ["no-member", "not-owner"],
-  ["no-such-group", "not-owner"],
-]);
 
 /** An act in words, and what came of it. */
 interface Line {
@@ -74,7 +58,11 @@ function useLines(live: LiveRun): Line[] {
     if (reply === undefined || reply.index > shown)
       return { act, deed, result: { text: page.say("playground-under-way"), look: "faint" } };
     if (!isEvent(reply.data, "operator-done"))
-      return { act, deed, result: { text: reasonOf(String(eventField(reply.data, "code")), page), look: "warn" } };
+      return {
+        act,
+        deed,
+        result: { text: page.words(reasonOf(String(eventField(reply.data, "code")))), look: "warn" },
+      };
     const began = (live.take.peek()?.faultsFrom ?? 0) + act.at;
     if (act.action === "flush" && results?.hasFlushed(act.host, began, reply.time) === false)
       return { act, deed, result: { text: page.say("playground-nothing-flushed"), look: "warn" } };
@@ -99,7 +87,10 @@ function answerOf(request: ReaderRequest | undefined, shown: number, page: Page)
     const effect = reads
       ? []
       : [page.say(outcome === "failed" ? "playground-not-written" : "playground-maybe-written")];
-    return { text: [reasonOf(code, page), ...effect].join(page.language.value === "en" ? " " : ""), look: "warn" };
+    return {
+      text: [page.words(reasonOf(code)), ...effect].join(page.language.value === "en" ? " " : ""),
+      look: "warn",
+    };
   }
   if (!reads) return { text: page.say("playground-acknowledged", { node }), look: "faint" };
   const found = value === undefined ? "nothing" : "value";
@@ -107,11 +98,6 @@ function answerOf(request: ReaderRequest | undefined, shown: number, page: Page)
   return missed === undefined
     ? { text: page.say(`playground-found-${found}`, params), look: "is-found" }
     : { text: page.say(`playground-stale-${found}`, params), look: "is-stale" };
-}
-
-function reasonOf(code: string, page: Page): string {
-  const id = `playground-code-${SAME_AS.get(code) ?? code}`;
-  return page.say(isMessageId(id) ? id : "playground-refused", { code });
 }
 
 function LineView({ line: { deed, result } }: { readonly line: Line }) {

@@ -6,8 +6,18 @@ import { addNews, emptyRun } from "../../explain/picture/run-news.ts";
 import type { LiveEngine } from "../engine-room/engine.ts";
 import type { Stretch, StretchRequest } from "../engine-room/messages.ts";
 import { Results } from "./results.ts";
-import { startOf, USER } from "./session-plan.ts";
-import { KEYS, MAX_ACTS, MAX_UNTIL, PAID, untilAfter, type Deed, type Session } from "./session.ts";
+import { startOf, USER, USER_PATIENCE } from "./session-plan.ts";
+import {
+  isPayment,
+  isRequest,
+  KEYS,
+  MAX_ACTS,
+  MAX_UNTIL,
+  PAID,
+  untilAfter,
+  type Deed,
+  type Session,
+} from "./session.ts";
 
 /** How many milliseconds one beat, which is one visible change in the run, takes at normal speed. */
 const BEAT = 110;
@@ -30,6 +40,8 @@ const PART: Duration = 5 * SECOND;
 const BETWEEN_EARLY_ACTS: Duration = 200 * MILLISECOND;
 /** A request waits for the previous one in steps, up to a limit, because a broken cluster may never answer. */
 const WAITING = { step: 50 * MILLISECOND, limit: SECOND };
+/** The operator's steps during which the cluster is meant to go on serving, so that a request must be able to meet them. */
+const ONLINE_STEPS: ReadonlySet<string> = new Set(["move-shard", "transfer-leader"]);
 /** The latest time that can be shown. The remaining seconds of the plan are for the answers to the last requests. */
 const END: Duration = MAX_UNTIL - 3 * SECOND;
 
@@ -93,17 +105,17 @@ export class LiveRun {
   /**
    * Performs an action at the time shown, and discards all later actions. Playback is much slower than the clock while
    * messages travel, so a request or an operator's step first waits for the answer to the previous one. A fault does not
-   * wait, and nothing waits during a pause, so that the user can still interrupt a request.
+   * wait, and only payments wait during a pause, so that the user can still interrupt a request.
    */
   act(deed: Deed): void {
     // The clock stands still while the cluster starts. Space out the actions from that period, or they would all happen
     // at once and could be reordered.
     if (this.take.peek() === undefined && this.hasActed) this.skip(BETWEEN_EARLY_ACTS);
     this.hasActed = true;
-    const waits = this.playing.peek() && (isRequest(deed) || isOperatorStep(deed));
+    const waits = isPayment(deed) || (this.playing.peek() && (isRequest(deed) || isOperatorStep(deed)));
     this.wish(async () => {
       if (this.isOver.peek()) return;
-      if (waits && !this.isInPast.peek()) await this.runUntilAnswered();
+      if (waits && !this.isInPast.peek()) await this.runUntilAnswered(deed);
       const at = (this.isInPast.peek() ? this.now.peek() : this.reached.peek()) + 1;
       const session = this.session.peek();
       const acts = [...session.acts.slice(0, this.done.peek()), { ...deed, at }];
@@ -218,8 +230,11 @@ export class LiveRun {
     return this.reached.peek() < Math.min(this.now.peek() + lead, END) && beats < AHEAD.beats;
   }
 
-  private async runUntilAnswered(): Promise<void> {
-    const limit = Math.min((this.acts.peek().at(-1)?.at ?? 0) + WAITING.limit, END);
+  private async runUntilAnswered(next: Deed): Promise<void> {
+    const last = this.acts.peek().at(-1);
+    if (last === undefined || (isRequest(next) && last.kind === "operate" && ONLINE_STEPS.has(last.action))) return;
+    // A payment waits until the last one has timed out, or it would lose its answers together with that one.
+    const limit = Math.min(last.at + (isPayment(last) ? USER_PATIENCE + WAITING.step : WAITING.limit), END);
     while (this.isLastActOpen() && this.reached.peek() < limit && this.canRun) {
       await this.run(Math.min(this.reached.peek() + WAITING.step, limit));
     }
@@ -316,10 +331,6 @@ export class LiveRun {
       if (untilAfter(time) > session.until) this.session.value = { ...session, until: untilAfter(time) };
     });
   }
-}
-
-function isRequest(deed: Deed): boolean {
-  return "key" in deed;
 }
 
 function isOperatorStep({ kind }: Deed): boolean {

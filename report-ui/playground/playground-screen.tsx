@@ -3,6 +3,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
 import { familyOf, ownDesignsOf } from "../../topologies/definition/family.ts";
 import { modeName } from "../../messages/design-names.ts";
+import type { Language } from "../../messages/render.ts";
 import type { MessageScene } from "../../explain/picture/scene.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import { fileReplay } from "../../explain/replay-command.ts";
@@ -241,6 +242,7 @@ function Stage({ live, opened }: { readonly live: LiveRun; readonly opened: Sign
   const page = usePage();
   const [take, failure, language] = [live.take.value, live.problem.value, page.language.value];
   const { design, requests } = live.session.peek();
+  const words = useMemo(() => wordsIn(language), [language]);
   const actions = useMemo(() => {
     const open = (message: MessageScene): void => {
       live.freeze();
@@ -267,6 +269,7 @@ function Stage({ live, opened }: { readonly live: LiveRun; readonly opened: Sign
           now={live.trueTime}
           topology={design}
           language={language}
+          words={words}
           zoom={take.film.nodes.length === 1 ? take.film.nodes[0] : undefined}
           hide={requests === "payments" ? ["log"] : []}
           show={requests === "payments" ? ["requests", "fenced"] : ["fenced"]}
@@ -279,8 +282,12 @@ function Stage({ live, opened }: { readonly live: LiveRun; readonly opened: Sign
   );
 }
 
+function wordsIn(language: Language): Words {
+  return new Words(language, [], { hidesCodes: true });
+}
+
 function messageWords({ sent, from, to }: MessageScene, page: Page): string {
-  return page.say("playground-message", { name: new Words(page.language.value).message(sent), from, to });
+  return page.say("playground-message", { name: wordsIn(page.language.value).message(sent), from, to });
 }
 
 /** Describes a message of the picture, and offers to drop it while it is on its way. */
@@ -339,13 +346,10 @@ function useOutcome(live: LiveRun): JudgedSession | undefined {
       seen = session.acts;
       if (!isAtRest || isRunning || live.isBehind.peek() || !isWorthJudging(session, asked)) return;
       [asked, isRunning] = [session, true];
-      const request = { subject: { plan: planOfSession(session) }, wanted: "verdict" } as const;
-      void engine
-        .run(request, () => undefined)
-        .then((answer) => {
-          isRunning = false;
-          if (answer.type === "done") setJudged({ session, outcome: answer.outcome });
-        });
+      void engine.judgeSession(session).then((answer) => {
+        isRunning = false;
+        if (answer.type === "done") setJudged({ session, outcome: answer.outcome });
+      });
     }, EVERY);
     return () => {
       clearInterval(timer);

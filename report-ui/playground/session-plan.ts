@@ -14,7 +14,7 @@ export const NO_KEY = "~";
 /** The client in the background gives up each request before its next one is due, so none pile up. */
 const APP_EVERY: Duration = 500 * MILLISECOND;
 const APP_PATIENCE: Duration = 400 * MILLISECOND;
-const USER_PATIENCE: Duration = 2 * SECOND;
+export const USER_PATIENCE: Duration = 2 * SECOND;
 /** For how long nothing reaches the reader's client after a payment. Each attempt times out after a second. */
 const ANSWERS_LOST: Partial<Record<Act["kind"], Duration>> = {
   "pay-lose-first": SECOND + 10 * MILLISECOND,

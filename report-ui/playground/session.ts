@@ -77,6 +77,10 @@ export function newSession(design: string = MODES.raft[0], nodes = 3, requests?:
   return requests === "payments" && familyOf(design) === "raft" ? { ...session, requests } : session;
 }
 
+export function isRequest(deed: Deed): boolean {
+  return "key" in deed;
+}
+
 export function isPayment({ kind }: Deed): boolean {
   return PAYMENTS.some((each) => each === kind);
 }

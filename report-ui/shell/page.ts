@@ -46,7 +46,7 @@ export class Page {
   readonly build: string;
   readonly engine: Engine;
   /** Judges the run of the playground, without cancelling the open run. */
-  readonly helper: Engine;
+  readonly helper: Referee & Pick<Engine, "cancel">;
   /** Keeps the run of the playground alive. */
   readonly live: LiveEngine;
   /** Judges the attempts at challenges. */

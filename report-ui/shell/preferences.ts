@@ -1,5 +1,6 @@
 import { effect, signal, type Signal } from "@preact/signals";
 import { languages, type Language } from "../../messages/render.ts";
+import { keep, recall } from "./storage.ts";
 
 export const THEMES = ["system", "light", "dark"] as const;
 
@@ -36,21 +37,4 @@ export function loadPreferences(root: HTMLElement): Preferences {
 
 function browserLanguage(): Language {
   return navigator.language.toLowerCase().startsWith("zh") ? "zh-CN" : "en";
-}
-
-/** Reads a stored value. Some browsers throw for pages opened from files, or if storage is disabled. */
-function recall(name: string): string | undefined {
-  try {
-    return localStorage.getItem(`faultline-${name}`) ?? undefined;
-  } catch {
-    return undefined;
-  }
-}
-
-function keep(name: string, value: string): void {
-  try {
-    localStorage.setItem(`faultline-${name}`, value);
-  } catch {
-    // The choice then applies to this visit only.
-  }
 }

@@ -1,6 +1,5 @@
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { SECOND, type Duration } from "../../../host/time.ts";
-import { attemptOf } from "../../../report-ui/challenges/attempt.ts";
 import type { ChallengeId } from "../../../report-ui/challenges/challenge.ts";
 import { judgeAttempt } from "../../../report-ui/challenges/judge-attempt.ts";
 import type { SolutionStep } from "../../../report-ui/challenges/prospects.ts";
@@ -20,7 +19,7 @@ export function played(design: string, steps: readonly SolutionStep[], pause: Du
 }
 
 export async function judged(challenge: ChallengeId, session: Session) {
-  const ruling = await judgeAttempt(attemptOf(challenge, session), new NodeDrain());
+  const ruling = await judgeAttempt({ challenge, session }, new NodeDrain());
   const { sentences } = ruling;
   return { ...ruling, ids: sentences.map(({ id }) => id), text: sentences.map((each) => render(each)).join(" ") };
 }

@@ -83,7 +83,9 @@ test("a read that times out has not failed for lack of a file", async () => {
   const steps: SolutionStep[] = [write, { kind: "off", host: "primary" }, { kind: "read", key: "x" }];
   const { isWon, sentences } = await judged("failed-read", played("single", steps));
   expect(isWon).toBe(false);
-  expect(sentences).toContainEqual(sentence("challenge-unanswered-failed-read"));
+  expect(sentences).toContainEqual(
+    sentence("challenge-unanswered-failed-read", { reason: "playground-code-unreachable" }),
+  );
 });
 
 test("the leaders of different shards are not two leaders", slow, async () => {

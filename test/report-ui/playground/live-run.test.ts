@@ -1,6 +1,7 @@
 // @module-tag slow
 import { h } from "preact";
 import { expect, test } from "vitest";
+import { readRaftChecks } from "../../../explain/picture/raft-checks.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { say } from "../../../messages/render.ts";
@@ -13,6 +14,8 @@ import {
   hasAction,
   MODES,
   newSession,
+  PAID,
+  PAYMENTS,
   serversOf,
   type Deed,
   type Session,
@@ -100,6 +103,27 @@ test("a fault does not wait for a request, and a request waits at most a second 
   await settled();
   const times = live.acts.value.map(({ at }) => at);
   expect(times.slice(1).map((at, place) => at - (times[place] ?? 0))).toEqual([1, 1, SECOND + 1]);
+});
+
+test("a write right after a move has begun is sent before the move ends", async () => {
+  const { live, settled, play } = start(newSession("sharded:read-index"));
+  const { nodes } = (await settled()).film.at(live.moment.value);
+  const leader = nodes.find(({ stores }) => stores.some(({ group = 0, role }) => group > 0 && role === "leader"));
+  live.act({ kind: "operate", action: "move-shard", host: leader.host });
+  const { results } = await play([WRITE], 2 * SECOND);
+  expect(results.replies.get("operator-1").data.kind).toBe("operator-done");
+  expect(results.requests[0].invoked).toBeLessThan(results.replies.get("operator-1").index);
+});
+
+test.for([true, false])("quick payments end as their lesson says, with playback %s", async (isPlaying) => {
+  const { live, settled, play } = start(newSession("raft:read-index", 3, "payments"));
+  await settled();
+  live.playing.value = isPlaying;
+  for (const kind of PAYMENTS) live.act({ kind, key: PAID });
+  const { results, run } = await play([{ kind: "repair" }], 3 * SECOND);
+  expect(results.requests.map(({ answer }) => answer?.outcome)).toEqual(["ok", "ok", "unknown", "ok"]);
+  const requests = readRaftChecks(run).requestsAt(live.moment.value);
+  expect(requests.filter(({ isRepeated }) => !isRepeated)).toHaveLength(4);
 });
 
 test("quick acts all count and show at once; undo and an act in the past drop the later ones", async () => {
