@@ -45,8 +45,8 @@ const EXPLAIN_PARTS = [
   "wording",
   "story",
   "recording",
-  "timeline",
   "picture",
+  "timeline",
   "twin",
 ];
 

@@ -24,6 +24,8 @@ export interface FollowTarget {
   readonly query: Query;
   /** The run's own name of the one thing that is followed: "k10=scattered-8". It is "" for a search. */
   readonly real: string;
+  /** The whole search, if it may be a part of a sentence. Its words would otherwise count as machines, keys or fields. */
+  readonly phrase?: string | undefined;
 }
 
 /** Translates between the things of a run and the queries that follow them. */
@@ -58,7 +60,8 @@ export class Followables {
     const isOne =
       others.length + alternatives.length === 0 && !token.negated && token.comparison === ":" && !real.includes("*");
     if (kind !== undefined && isOne) return { followed: this.name(kind, real), query, real };
-    return { followed: { kind: "search", query: text, name: printable(text) }, query, real: "" };
+    const phrase = parsed.tokens.some(({ field }) => field === undefined) ? text.trim() : undefined;
+    return { followed: { kind: "search", query: text, name: printable(text) }, query, real: "", phrase };
   }
 
   /** Returns the write, file or key that the story is about. */

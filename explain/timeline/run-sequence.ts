@@ -168,8 +168,9 @@ export class RunSequence {
     const subject = this.followables.ofStory();
     const asked = this.followables.resolve(follow);
     const target = asked.followed === undefined ? this.followables.resolve(subject?.query ?? "") : asked;
-    const { followed, query } = target;
-    const found = followed === undefined ? new Uint8Array(this.run.records.length) : this.search.find(query, selected);
+    const { followed, query, phrase } = target;
+    const found =
+      followed === undefined ? new Uint8Array(this.run.records.length) : this.search.find(query, selected, phrase);
     const isRelative = query.tokens.some(({ values }) => values.includes("past") || values.includes("future"));
     this.following = {
       text: follow,

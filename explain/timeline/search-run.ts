@@ -1,4 +1,6 @@
-import { languages, render } from "../../messages/render.ts";
+import type { Message } from "../../host/text/message.ts";
+import { formatMoment } from "../../messages/format.ts";
+import { languages, render, type Language } from "../../messages/render.ts";
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
@@ -10,22 +12,28 @@ import type { IndexedRun } from "./indexed-run.ts";
 import { matcherOf, patternOf, type Matcher } from "./match.ts";
 import { filesIn, fullFileName, keysIn, writesIn } from "./mentions.ts";
 import type { Query, Status, Token } from "./query.ts";
-import { messageOf } from "../wording/record-message.ts";
-import { sentenceOf } from "./row-text.ts";
+import { describeRecord } from "./row-text.ts";
+import { findStateChanges, mayNameState } from "./state-changes.ts";
 
-/** Searches the records of a run by their fields, their contents and their sentences in all languages. */
+/** Searches the records of a run by their fields, their contents and the words that the timeline shows in any language. */
 export class RunSearch {
   private readonly run: IndexedRun;
-  /** The sentences of each record with all numbers replaced. Records that differ only in numbers share one text. */
-  private outlines: readonly string[] | undefined;
+  /** The words of each record that a search has come to, in lower case. */
+  private readonly texts: Readonly<Record<Language, string[]>> = { en: [], "zh-CN": [] };
   private readonly contents = new Map<unknown, string>();
+  private stateChanges: ReadonlyMap<number, readonly Message[]> | undefined;
 
   constructor(run: IndexedRun) {
     this.run = run;
   }
 
-  /** Returns 1 for each record that matches. The query must have the run's own names, not those of the story. */
-  find(query: Query, selected: number | undefined): Uint8Array {
+  /**
+   * Returns 1 for each record that matches.
+   *
+   * @param query with the run's own names, not those of the story
+   * @param phrase a text that a record may show instead of matching the query
+   */
+  find(query: Query, selected: number | undefined, phrase?: string): Uint8Array {
     const statuses = new Map<Status, Matcher>();
     const matches = matcherOf(query, {
       widen: (token) => this.widen(token),
@@ -34,8 +42,9 @@ export class RunSearch {
         return statuses.get(status)?.(record) === true;
       },
     });
+    const shows = phrase === undefined ? undefined : this.testWords(phrase);
     const found = new Uint8Array(this.run.records.length);
-    for (const record of this.run.records) if (matches(record)) found[record.index] = 1;
+    for (const record of this.run.records) if (matches(record) || shows?.(record) === true) found[record.index] = 1;
     return found;
   }
 
@@ -47,7 +56,7 @@ export class RunSearch {
     const fits = (text: unknown): boolean => typeof text === "string" && patterns.some((each) => each.test(text));
     switch (field) {
       case undefined:
-        return this.testWord((values[0] ?? "").toLowerCase());
+        return this.testWords(values[0] ?? "");
       case "write":
         return (record) => writesIn(run, record).some(({ key, value }) => fits(`${key}=${value ?? ""}`));
       case "key":
@@ -80,16 +89,18 @@ export class RunSearch {
     }
   }
 
-  /** Rendering all sentences of a long run takes seconds, so only those are rendered whose outline has the word. */
-  private testWord(word: string): Matcher {
-    const outline = withoutNumbers(word);
-    const hasNumber = /\d/.test(word);
-    return (record) => {
-      if (this.contentOf(record).includes(word)) return true;
-      this.outlines ??= this.findOutlines();
-      if (this.outlines[record.index]?.includes(outline) !== true) return false;
-      return !hasNumber || this.sentencesOf(record).includes(word);
-    };
+  private testWords(words: string): Matcher {
+    const sought = words.toLowerCase();
+    // Wording every row of a long run takes seconds, and an English row has no Chinese that the Chinese row lacks.
+    const searched = /\p{Script=Han}/u.test(sought) ? (["zh-CN"] as const) : languages;
+    const states = mayNameState(sought) ? (this.stateChanges ??= findStateChanges(this.run.source)) : undefined;
+    const says = (words: Message): boolean =>
+      searched.some((each) => render(words, each).toLowerCase().includes(sought));
+    return (record) =>
+      isLabelledWith(record, sought) ||
+      states?.get(record.index)?.some(says) === true ||
+      this.contentOf(record).includes(sought) ||
+      searched.some((each) => this.textOf(record, each).includes(sought));
   }
 
   private contentOf({ index }: TraceRecord): string {
@@ -99,20 +110,13 @@ export class RunSearch {
     return this.contents.get(body) ?? "";
   }
 
-  private findOutlines(): string[] {
-    const known = new Map<string, string>();
-    return this.run.records.map((record) => {
-      const texts = Object.values(record.data).filter((value) => typeof value === "string");
-      const shape = withoutNumbers(`${record.host} ${texts.join(" ")}`);
-      if (!known.has(shape)) known.set(shape, withoutNumbers(this.sentencesOf(record)));
-      return known.get(shape) ?? "";
-    });
-  }
-
-  private sentencesOf(record: TraceRecord): string {
-    const messages = [messageOf(record.data), sentenceOf(this.run, record)];
-    const sentences = languages.flatMap((language) => messages.map((message) => render(message, language)));
-    return sentences.join("\n").toLowerCase();
+  /** Returns all that the row of a record shows. */
+  private textOf(record: TraceRecord, language: Language): string {
+    const describe = (): string => {
+      const { sentence, reference, notes, content, place, label } = describeRecord(this.run, record, language);
+      return [`${sentence} · ${reference}`, ...notes, content, place, label].join("\n").toLowerCase();
+    };
+    return (this.texts[language][record.index] ??= describe());
   }
 
   private testStatus(status: Status, selected: number | undefined): Matcher {
@@ -140,12 +144,13 @@ export class RunSearch {
   }
 }
 
+/** The number and the time of a row match only as a whole, or a search for "2" would find most rows. */
+function isLabelledWith({ index, time }: TraceRecord, text: string): boolean {
+  return text === `#${index}` || [text, `${text} ms`].includes(formatMoment(time));
+}
+
 function isFailure(data: TraceRecord["data"]): boolean {
   // A compare-and-set that found another value has been answered.
   if (isEvent(data, "client-refused")) return data.code !== "mismatch";
   return isCrash({ data }) || isFailureEvent(data.kind);
-}
-
-function withoutNumbers(text: string): string {
-  return text.replaceAll(/\d+/g, "0");
 }

@@ -92,6 +92,11 @@ export class TimelineView {
     return this.run.source.hasUnrelatedLogs === true;
   }
 
+  /** Whether any row concerns what is followed. */
+  get showsMatch(): boolean {
+    return this.sequence.value.rows.some(isMatch);
+  }
+
   /** Whether the reader has added rows to those of the level. */
   get isUnfolded(): boolean {
     return this.opened.value.length > 0 || this.pinned.value.length > 0;
@@ -191,12 +196,14 @@ export class TimelineView {
     });
   }
 
-  /** Shows the events that are related to a query. Without one, the timeline is as it was at first. */
+  /** Shows the events that are related to a query, within the chosen period. Without one, it shows those from before. */
   follow(query: string | undefined): void {
     batch(() => {
       const isCausal = parseQuery(query ?? "").tokens.some(({ field }) => field === "status");
       const origin = isCausal ? this.run.cursor.value : undefined;
-      this.run.choice.value = query === undefined ? {} : { follow: query, level: "related", origin };
+      const { period } = this.run.choice.value;
+      const unfollowed = period === undefined ? {} : ({ level: "distinct", period } as const);
+      this.run.choice.value = query === undefined ? unfollowed : { follow: query, level: "related", origin, period };
       this.fold();
       if (query !== undefined && !isMatch(this.selectedRow)) this.goToMatch(1);
     });

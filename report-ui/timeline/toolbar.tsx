@@ -37,6 +37,7 @@ export function Toolbar({ view }: { readonly view: TimelineView }) {
       <p class="timeline-problems" role="status">
         {problems.map(({ id, text }) => view.say(id, { text })).join(" · ")}
         {problems.length === 0 && follow !== undefined && matches === 0 && view.say("timeline-no-match", { follow })}
+        {period && follow !== undefined && matches > 0 && !view.showsMatch && view.say("timeline-match-elsewhere")}
       </p>
     </div>
   );

@@ -5,6 +5,7 @@ import type { Pair } from "../../../explain/contents/stored-pairs.ts";
 import type { HeldState } from "../../../explain/facts/held-data.ts";
 import { isRunning } from "../../../explain/facts/outages.ts";
 import type { CellScene, FileScene, NodeScene, Scene, StoreScene, TableScene } from "../../../explain/picture/scene.ts";
+import { NOTED_CELL_STATES } from "../../../explain/timeline/state-changes.ts";
 import { printable } from "../../../messages/printable.ts";
 import { shortFileName } from "../rows/fit-label.ts";
 import type { TimelineView } from "../timeline-view.ts";
@@ -80,7 +81,7 @@ function LogLine({ view, scene, store, room, log }: StoreStateProps & { readonly
   };
   const columns = fitLogColumns(logs, (cell) => `${cell.index}${termOf(cell)}${writeOf(cell)}`, room);
   const cells = columns.map(({ index }) => log.find((cell) => cell.index === index) as CellScene);
-  const notes = (["unsynced", "uncertain", "lost", "stranded"] as const).flatMap((state) => {
+  const notes = NOTED_CELL_STATES.flatMap((state) => {
     const indexes = cells.filter((cell) => cell.state === state).map(({ index }) => index);
     return indexes.length === 0 ? [] : `${formatIndexes(indexes)}: ${view.say(`picture-cell-${state}`)}`;
   });

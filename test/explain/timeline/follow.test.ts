@@ -1,7 +1,12 @@
 // @module-tag slow
 import { beforeAll, describe, expect, test } from "vitest";
+import { Film } from "../../../explain/picture/film.ts";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
 import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
+import { findStateChanges } from "../../../explain/timeline/state-changes.ts";
+import { formatMoment } from "../../../messages/format.ts";
+import { say } from "../../../messages/render.ts";
+import type { TraceRecord } from "../../../sim/trace.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { sentencesOf } from "./scripted-run.ts";
 import { findUntruths, recordCell } from "./true-sequence.ts";
@@ -55,6 +60,38 @@ describe("in the run of a lost write", () => {
     expect(new Set(offers.map(({ kind }) => kind))).toEqual(new Set(["write", "key", "file", "message", "node"]));
     for (const query of new Set(offers.map((offer) => offer.query)))
       expect(follow(query).matches, query).toBeGreaterThan(0);
+  });
+
+  test.for(["en", "zh-CN"] as const)("a search finds each text that a row shows in %s", (language) => {
+    const records = follow().rows.flatMap((row) => (row.kind === "gap" ? [] : row.record));
+    for (const record of records) {
+      const { sentence, notes, reference, content } = run.describe(record, language);
+      for (const text of [sentence, ...notes, reference, content].filter(Boolean))
+        expect(follow(text).rows, text).toContainEqual(expect.objectContaining({ record }));
+      for (const text of [sentence, ...notes]) expect(follow(text).matches, text).toBeGreaterThan(0);
+    }
+  });
+
+  test.for(["en", "zh-CN"] as const)("a search in %s finds where a node's state begins to have words", (language) => {
+    const film = new Film(recording);
+    const isUnsynced = ({ index, host }: TraceRecord): boolean =>
+      film
+        .at(index)
+        .nodes.some((node) => node.host === host && node.stores[0]?.log?.some(({ state }) => state === "unsynced"));
+    const { rows } = follow(say(language, "picture-cell-unsynced"));
+    const first = recording.records.find(isUnsynced)?.index;
+    expect(rows).toContainEqual(expect.objectContaining({ record: first, tone: "followed" }));
+    const changes = findStateChanges(recording);
+    const found = recording.records.filter(({ index }) =>
+      changes.get(index)?.some(({ id }) => id === "picture-cell-unsynced"),
+    );
+    expect(found.filter((record) => !isUnsynced(record))).toEqual([]);
+  });
+
+  test("a search finds a row by its number and by its time", () => {
+    const { index, time } = recording.records[100] as TraceRecord;
+    for (const text of [`#${index}`, formatMoment(time), formatMoment(time).replace(" ms", "")])
+      expect(follow(text).rows, text).toContainEqual(expect.objectContaining({ record: index }));
   });
 
   test("a gap opens to all its events", () => {

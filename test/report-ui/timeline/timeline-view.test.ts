@@ -54,6 +54,17 @@ describe("the rows", () => {
     expect(recordsOf(view).length).toBeGreaterThan(times.length);
   });
 
+  test("keep their period during a search, and after it", () => {
+    const view = openTimeline(lostWrite);
+    const period = [0, lostWrite.story.steps[0].time] as const;
+    view.setPeriod(period);
+    const before = recordsOf(view);
+    view.follow("kind:host-lost-power");
+    expect([view.run.choice.value.period, view.showsMatch]).toEqual([period, false]);
+    view.follow(undefined);
+    expect(recordsOf(view)).toEqual(before);
+  });
+
   test("open at the harm, and follow the lost write", () => {
     const view = openTimeline(lostWrite);
     expect(view.selectedRow?.tone).toBe("harm");
