@@ -10,8 +10,8 @@ const MESSAGES = 0;
 export type PerfettoEvent =
   | { readonly ph: "M"; readonly name: string; readonly pid: number; readonly args: { readonly name: string } }
   | {
-      /** "X" lasts from `ts` for `dur`; "i" is a moment. */
-      readonly ph: "X" | "i";
+      /** "X" lasts from `ts` for `dur`; "I" is a moment, which Chrome's DevTools do not know as "i". */
+      readonly ph: "X" | "I";
       readonly name: string;
       readonly cat: string;
       readonly pid: number;
@@ -38,15 +38,21 @@ export function perfettoTrace(
     const name = host === "" || kind === "node" || kind === "client" ? host || kind : `${host} ${kind}`;
     traceEvents.push({ ph: "M", name: "process_name", pid, args: { name } });
     const rows = [...new Set(marks.map(({ row }) => row))].sort((one, other) => one - other);
+    const threads = rows.map((row) => ({ row, busyUntil: -1 }));
     for (const { begin, end, row } of marks) {
       const lasts = end.time - begin.time;
+      // A viewer drops a bar that overlaps another of its thread, so such a bar gets a further thread.
+      const free = threads.find((each) => each.row === row && (lasts === 0 || each.busyUntil < begin.time));
+      const thread = free ?? { row, busyUntil: -1 };
+      if (free === undefined) threads.push(thread);
+      if (lasts > 0) thread.busyUntil = end.time;
       traceEvents.push({
         name: label(begin, end),
         cat: begin.data.kind,
         pid,
-        tid: rows.indexOf(row) + 1,
+        tid: threads.indexOf(thread) + 1,
         ts: begin.time / MICROSECOND,
-        ...(lasts > 0 ? { ph: "X", dur: lasts / MICROSECOND } : { ph: "i", s: "t" }),
+        ...(lasts > 0 ? { ph: "X", dur: lasts / MICROSECOND } : { ph: "I", s: "t" }),
         args: { ...begin.data, ...end.data },
       });
     }
@@ -57,7 +63,7 @@ export function perfettoTrace(
     // The first lane of a machine is its main one.
     const pid = lanes.findIndex((lane) => lane.host === host) + 1;
     const event = { name: label(record, record), cat: data.kind, pid, tid: MESSAGES, ts: time / MICROSECOND };
-    if (pid > 0) traceEvents.push({ ...event, ph: "i", s: "t", args: withoutAbout(data) });
+    if (pid > 0) traceEvents.push({ ...event, ph: "I", s: "t", args: withoutAbout(data) });
   }
   return { traceEvents };
 }

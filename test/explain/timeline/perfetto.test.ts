@@ -20,5 +20,20 @@ test("operations become bars of their client's process, with times in microsecon
     ts: called / 1000,
     dur: (answered - called) / 1000,
   });
-  expect(traceEvents.at(-1)).toMatchObject({ ph: "i", name: "read k1", pid: client?.pid });
+  expect(traceEvents.at(-1)).toMatchObject({ ph: "I", name: "read k1", pid: client?.pid });
+});
+
+test("operations of one machine that overlap get different threads, and a later one takes the first again", () => {
+  const read = { op: "read", key: "k1" };
+  const records = traceOf([
+    ["alice", "client-invoked", { process: 1, ...read }],
+    ["alice", "client-invoked", { process: 2, ...read }],
+    ["alice", "client-answered", { process: 1, ...read }],
+    ["alice", "client-answered", { process: 2, ...read }],
+    ["alice", "client-invoked", { process: 1, ...read }],
+    ["alice", "client-answered", { process: 1, ...read }],
+  ]);
+  const lanes = buildLanes(records, { nodes: [], disks: [], clients: ["alice"] });
+  const { traceEvents } = perfettoTrace(records, lanes, () => "");
+  expect(traceEvents.flatMap((event) => (event.ph === "X" ? event.tid : []))).toEqual([1, 2, 1]);
 });
