@@ -62,7 +62,7 @@ export function LessonDeck({ lessons, lesson }: Props) {
   };
   const draw = (each: Slide, key?: string) => (
     <div key={key} class={`lesson-slide is-${each.kind}`} data-step={each.id}>
-      {each.kind !== "comparison" && <SlidePicture slide={each} />}
+      {each.hasPicture && <SlidePicture slide={each} />}
       <div class="lesson-text" aria-live="polite">
         {each.design && (
           <p class="lesson-design">{page.say("lesson-same-plan", { design: tellIn(language, each.design.title) })}</p>
@@ -221,7 +221,7 @@ function Notes({
             </p>
           </>
         )}
-        <p>{page.say("lesson-keys")}</p>
+        <p class="screen-only">{page.say("lesson-keys")}</p>
         {found && slide && (
           <p class="lesson-source">
             {page.say("lesson-seed", { seed: found.seed })}
@@ -311,7 +311,7 @@ function SlidePicture({ slide }: { readonly slide: Slide }) {
   const moment = playback.moment.value;
   const marks = useMemo(() => marksOf(slide, language), [slide, language]);
   const words = useMemo(
-    () => new Words(language, [], { epochs: listEpochs(film.index.run.records) }),
+    () => new Words(language, [], { epochs: listEpochs(film.index.run.records), hidesCodes: true }),
     [film, language],
   );
   const isQuiet = moment === at && !showsMessages(slide);

@@ -2,6 +2,7 @@ import { sort } from "d3";
 import type { Language } from "../../messages/render.ts";
 import { Film } from "../../explain/picture/film.ts";
 import { clientsByMachine } from "../../runs/plans/plan.ts";
+import { familyOf } from "../../topologies/definition/family.ts";
 import type { Mark, Target } from "../picture/marks.ts";
 import type { ExtraPart, Part } from "../picture/shapes.ts";
 import type { FoundRuns, Shown } from "./hunt.ts";
@@ -19,6 +20,7 @@ export interface Slide {
   readonly phase: (typeof PHASES)[number];
   readonly run: Shown;
   readonly film: Film;
+  readonly hasPicture: boolean;
   /** The trace record at which the picture stands. */
   readonly at: number;
   readonly hide: readonly Part[];
@@ -51,10 +53,10 @@ export function slidesOf(lesson: Lesson, { own, compared }: FoundRuns): Slide[] 
     }));
   });
   const closing = (kind: Slide["kind"]): Slide => ({ ...decided, id: kind, kind, phase: "explain" });
-  // The exercise stands beside a picture of its own design, if the lesson has one.
-  const tried = [...steps, ...others].find(({ run }) => run.topology === lesson.exercise?.design) ?? first;
+  const tried = [...steps, ...others].find((step) => showsExercise(step, lesson));
   const exercise: Slide = {
-    ...tried,
+    ...(tried ?? first),
+    hasPicture: tried !== undefined,
     id: "exercise",
     kind: "exercise",
     phase: "try",
@@ -67,9 +69,15 @@ export function slidesOf(lesson: Lesson, { own, compared }: FoundRuns): Slide[] 
     ...steps.slice(seen),
     closing("explanation"),
     ...others,
-    ...(hasTable(lesson) ? [closing("comparison")] : []),
+    ...(hasTable(lesson) ? [{ ...closing("comparison"), hasPicture: false }] : []),
     ...(lesson.exercise === undefined ? [] : [exercise]),
   ];
+}
+
+/** A picture of another design, or of another number of nodes, would contradict the task beside it. */
+function showsExercise({ run, film: { nodes } }: Slide, { exercise }: Lesson): boolean {
+  const { design = "", nodes: count = nodes.length } = exercise ?? {};
+  return familyOf(run.topology) === familyOf(design) && nodes.length === count;
 }
 
 function stepsOf({ picture = {} }: Lesson, run: Shown): Slide[] {
@@ -87,7 +95,8 @@ function stepsOf({ picture = {} }: Lesson, run: Shown): Slide[] {
     .map(({ moment, record }) => {
       const hide = moment.hide ?? picture.hide ?? [];
       const at = momentOf({ moment, record });
-      return { id: moment.id, kind: "step", phase: "run", run, film, at, hide, show: picture.show ?? [], zoom, moment };
+      const drawn = { film, hasPicture: true, at, hide, show: picture.show ?? [], zoom };
+      return { id: moment.id, kind: "step", phase: "run", run, moment, ...drawn };
     });
 }
 

@@ -1,4 +1,4 @@
-import { useLayoutEffect } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { formatCommand } from "../../explain/replay-command.ts";
 import { isHunt } from "../../report/hunt/hunt-summary.ts";
 import { ComparisonScreen } from "../comparison/comparison-screen.tsx";
@@ -13,7 +13,9 @@ import { RunScreenFrame } from "../run/run-screen-frame.tsx";
 import { VerdictsScreen } from "../verdicts/verdicts-screen.tsx";
 import { AskAnotherRun } from "./ask-another-run.tsx";
 import { Header } from "./header.tsx";
+import { keepFocusOffChoices } from "./keep-focus.ts";
 import { PageContext, usePage, type Page } from "./page.ts";
+import { keepPlace } from "./place.ts";
 import "./theme.css";
 import "./app.css";
 
@@ -30,13 +32,18 @@ function Frame() {
   const page = usePage();
   // A link at the bottom of one screen leads to the top of the next.
   useLayoutEffect(() => void scrollTo(0, 0), [page.route.value.at]);
+  const screen = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    keepPlace(screen.current as HTMLElement);
+    keepFocusOffChoices();
+  }, []);
   return (
     <>
       <a class="skip" href="#main" onClick={skip}>
         {page.say("page-skip")}
       </a>
       <Header />
-      <main id="main" tabIndex={-1}>
+      <main id="main" tabIndex={-1} ref={screen}>
         <Screen />
       </main>
       <Footer />

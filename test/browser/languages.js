@@ -11,7 +11,7 @@ const LANGUAGES = ["zh-CN", "en"];
  */
 export async function inEachLanguage(page, look) {
   for (const language of LANGUAGES) {
-    // A real click would move the focus, and the arrow keys would then change the language.
+    // A real click would scroll to the header, and the projector's mode hides the choice.
     await page.locator(`input[name="language"][value="${language}"]`).dispatchEvent("click");
     await page.waitForSelector(`html[lang="${language}"] label.chosen input[value="${language}"]`, {
       state: "attached",

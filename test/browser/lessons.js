@@ -6,6 +6,8 @@ import { inEachLanguage } from "./languages.js";
 
 const WINDOW = { width: 1280, height: 800 };
 const CLICKER = ["PageDown", "ArrowRight", "Space"];
+/** Matches words such as "not-fresh" and "ENOENT". */
+const CODE = /\b(?!pre-)[a-z]+(-[a-z]+)+\b|\bE[A-Z]{2,}\b/g;
 
 /**
  * @param {Page} page
@@ -26,6 +28,8 @@ export async function takeLessons(page, address, { check, checkAccess }) {
   const tooLarge = [];
   /** @type {number[]} */
   const scales = [];
+  /** @type {Set<string>} */
+  const codes = new Set();
   for (const title of lessons) {
     await page.locator(".lesson h1", { hasText: title }).waitFor();
     await slide.waitFor();
@@ -35,6 +39,8 @@ export async function takeLessons(page, address, { check, checkAccess }) {
       await inEachLanguage(page, async (language) => {
         const box = await page.locator(".lesson-move").boundingBox();
         if (box === null || box.y + box.height > WINDOW.height) tooLarge.push(`${title} ${place + 1} ${language}`);
+        const labels = await slide.locator("svg text").allTextContents();
+        for (const code of labels.join(" ").match(CODE) ?? []) codes.add(code);
       });
       scales.push(
         ...(await slide.locator("figure > svg").evaluateAll((all) => all.map((svg) => svg.getScreenCTM().a))),
@@ -44,6 +50,7 @@ export async function takeLessons(page, address, { check, checkAccess }) {
   }
   await page.waitForSelector(".lesson-list");
   check("a clicker leads through fourteen lessons", lessons.length === 14, lessons);
+  check("their pictures show no raw codes", codes.size === 0, [...codes]);
   check("each of their steps fits into the window", tooLarge.length === 0, tooLarge);
   check("each picture is enlarged for a projector", scales.length > 0 && Math.min(...scales) >= 1.2, scales);
 
