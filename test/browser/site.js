@@ -111,9 +111,11 @@ async function readLongPage(page) {
 /** Returns the addresses of the results. @param {Page} page @param {string} words */
 async function search(page, words) {
   await page.getByRole("button", { name: "Search" }).click();
-  await page.fill("#localsearch-input", words);
   // The box first shows the results of the last search.
-  await page.locator("a.result mark", { hasText: words }).first().waitFor();
+  await page.fill("#localsearch-input", "qqqqqq");
+  await page.waitForSelector(".no-results");
+  await page.fill("#localsearch-input", words);
+  await page.waitForSelector("a.result");
   return page.locator("a.result").evaluateAll((results) => results.map(({ href }) => href));
 }
 
@@ -121,6 +123,10 @@ async function search(page, words) {
 async function trySearch(page) {
   const chinese = await search(page, "阶段");
   check("a Chinese word is found", chinese[0].includes(".zh-CN.html"), chinese.join("\n"));
+  await page.keyboard.press("Escape");
+
+  const option = await search(page, "--shard");
+  check("an option is found, not its word", /docs\/(ci|commands)\.html/.test(option[0]), option.join("\n"));
   await page.keyboard.press("Escape");
 
   const results = await search(page, "Raft");
@@ -131,6 +137,14 @@ async function trySearch(page) {
   const heading = page.locator(`.vp-doc [id="${decodeURIComponent(new URL(results[0]).hash.slice(1))}"]`);
   const title = await heading.textContent();
   check("the first result of a search for Raft opens a section about it", /raft/i.test(title), title);
+}
+
+/** @param {Page} page @param {string} home */
+async function mistypeAddress(page, home) {
+  const response = await page.goto(`${home}docs/no-such-page`);
+  await page.locator(".NotFound a").click();
+  await page.waitForURL(home);
+  check("a wrong address gets a page that leads home", response.status() === 404, String(response.status()));
 }
 
 /** @param {Page} page */
@@ -176,6 +190,7 @@ try {
     await trySearch(page);
     await tryDemo(page);
     check("the site shows no error, and loads nothing from elsewhere", problems.length === 0, problems.join("\n"));
+    await mistypeAddress(page, home);
   } finally {
     await browser.close();
   }

@@ -1,9 +1,21 @@
-import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { preview } from "vite";
 import { build } from "vitepress";
 import { groupPages, readPages, stagedName } from "./manual.js";
 import { DEMO, HOME, PUBLISHED, ROOT, STAGED } from "./places.js";
+
+/** Answers a wrong address with the site's own page for it, as GitHub Pages does. */
+const NOT_FOUND = {
+  name: "not-found",
+  configurePreviewServer: (server) => () =>
+    server.middlewares.use((request, response, next) => {
+      // Vite has already turned the address of a page into the name of its file, and serves that file next.
+      const [path] = request.url.split("?");
+      if (path.endsWith(".html") && existsSync(join(PUBLISHED, path))) return next();
+      response.writeHead(404, { "content-type": "text/html" }).end(readFileSync(join(PUBLISHED, "404.html")));
+    }),
+};
 
 /**
  * Builds the site.
@@ -29,7 +41,7 @@ export async function buildSite(base, report) {
  * @param {number} port the next free one is taken if it is in use
  */
 export async function serveSite(base, port) {
-  const settings = { configFile: false, root: HOME, base, appType: "mpa", logLevel: "silent" };
+  const settings = { configFile: false, root: HOME, base, appType: "mpa", logLevel: "silent", plugins: [NOT_FOUND] };
   const server = await preview({ ...settings, build: { outDir: PUBLISHED }, preview: { host: "localhost", port } });
   return server.resolvedUrls.local[0];
 }

@@ -22,13 +22,20 @@ function renderForSearch(text, page, markdown) {
 
 /**
  * Splits a text into words; Chinese has no spaces between them. VitePress copies the source of this function into the site,
- * so it must use nothing else of this file.
+ * so it must use nothing else of this file. An option such as `--shard` is a word of its own, or the many pages about shards
+ * would crowd it out. The index also gets its parts.
+ *
+ * @param {string} text
+ * @param {string} [field] undefined for a search
  */
-function splitWords(text) {
+function splitWords(text, field) {
+  const option = /(?<![\w-])--[a-z][a-z\d-]*/g;
+  const rest = field === undefined ? text.replaceAll(option, " ") : text;
   const splitChinese = (run) => [...new Intl.Segmenter("zh", { granularity: "word" }).segment(run)];
-  return (text.match(/[\p{L}\p{N}]+/gu) ?? []).flatMap((run) =>
+  const words = (rest.match(/[\p{L}\p{N}]+/gu) ?? []).flatMap((run) =>
     /\p{Script=Han}/u.test(run) ? splitChinese(run).map(({ segment }) => segment) : run,
   );
+  return [...(text.match(option) ?? []), ...words];
 }
 
 /** @type {import("vitepress").UserConfig} */
@@ -58,6 +65,11 @@ export default {
       collapsed: at > 1,
       items: group.pages.map(({ path, title }) => ({ text: asHtml(title), link: `/${stagedName(path)}` })),
     })),
+    notFound: {
+      title: "No such page",
+      quote: "The page may have moved. The search finds it by its words.",
+      linkText: "Go to the home page",
+    },
     search: {
       provider: "local",
       options: { _render: renderForSearch, miniSearch: { options: { tokenize: splitWords } } },
