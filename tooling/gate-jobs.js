@@ -214,6 +214,13 @@ export const SECOND_TIER = [
     waits: true,
   },
   {
+    name: "classroom",
+    covers:
+      "printed handouts, the reader's place after Back and a reload, the export for Perfetto, and each tab in Firefox",
+    commands: ["node test/browser/classroom.js"],
+    waits: true,
+  },
+  {
     name: "determinism-full",
     covers: "the fingerprints of all scenarios, also on the versions of Node between the oldest and the newest",
     commands: ["npm run test:determinism"],
