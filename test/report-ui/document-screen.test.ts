@@ -93,8 +93,9 @@ test("each of the six problems and three plans has a verdict outside its fold", 
 
 test.each(["SD-13", "SD-14", "SD-15", "SD-17", "SD-19"])("%s leads to a figure, or to the story of a metric", (id) => {
   const claim = page.all(".claim").find(({ attributes }) => attributes.get("data-claim") === id);
-  const route = parseRoute(claim.all(".claim-proof")[0].all("a")[0].attributes.get("href"));
-  expect(route.at === "figures" ? route.settings.system : measureNamed(route.code.finding)).toBeDefined();
+  const address = claim.all(".claim-proof")[0].all("a")[0].attributes.get("href");
+  const route = parseRoute(address);
+  expect(route.at === "figures" ? route.settings.system : measureNamed(parseMomentCode(address).finding)).toBeDefined();
 });
 
 test("an address marks the part that it names, or the claims with its verdict", { tags: ["slow"] }, () => {
@@ -145,7 +146,7 @@ test("evidence that is a figure opens the runs of that figure", { tags: ["slow"]
   const links = claims.flatMap((claim) => claim.all("a")).map((link) => link.attributes.get("href") ?? "");
   const address = links.find((link) => link.startsWith("#figures?")) ?? "";
   const [runs] = draw(h(FiguresScreen, { report: undefined }), address).all(".figure-runs");
-  const { settings } = parseRoute(address);
+  const settings = Object.fromEntries(new URLSearchParams(address));
   expect(runs?.text).toContain(`--measure ${settings.design ?? findMarkedDesign(settings)}`);
   expect(runs?.text).toContain("seed 1: ");
 });

@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { readBlob, writeBlob } from "../../../cli/run/blob.ts";
+import type { Case } from "../../../runs/plans/case.ts";
 import { planSize } from "../../../runs/shrink/items.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { answer, bundled } from "../support/faultline.ts";
@@ -52,7 +53,8 @@ test("run shrinks its first failure and tells its story, unless it has no tries"
 test("the command beneath a shrunk story replays the shrunk run", async () => {
   const { out } = await answer(`run ${scenario} --seeds 1 --workers 1 --reporter list`);
   const [, size] = /shrunk from \d+ to (\d+)/.exec(out);
-  const [, file] = /npx faultline replay (\S+\.json)/.exec(out);
-  expect(planSize(JSON.parse(readFileSync(file, "utf8")).plan)).toBe(Number(size));
+  const [, file = ""] = /npx faultline replay (\S+\.json)/.exec(out) ?? [];
+  const { plan } = JSON.parse(readFileSync(file, "utf8")) as Case;
+  expect(planSize(plan)).toBe(Number(size));
   expect((await answer(`replay ${file}`)).code).toBe(1);
 });

@@ -3,7 +3,10 @@ import { expect, test } from "vitest";
 import { answer } from "../../cli/support/faultline.ts";
 import { saying } from "../../support/saying.ts";
 
-const tell = async (run: string) => JSON.parse((await answer(`replay ${run} --json`)).out).story;
+async function tell(run: string) {
+  const { out } = await answer(`replay ${run} --json`);
+  return (JSON.parse(out) as { story: { why: string; safe: boolean; steps: { wrong: boolean }[] } }).story;
+}
 
 test("the story of an outage shows a write that failed, and is not called safe", async () => {
   const story = await tell(

@@ -197,7 +197,7 @@ describe("the chart of growth", () => {
     expect(growthTitle([], "en")).toBe(say("en", "chart-growth-plain"));
   });
 
-  test.each(["one-rack", "three-zones"])(
+  test.each(["one-rack", "three-zones"] as const)(
     "names the load from which the form chooses shards: %s",
     { tags: ["slow"] },
     (name) => {
@@ -208,7 +208,7 @@ describe("the chart of growth", () => {
     },
   );
 
-  test.each(["one-machine", "twelve-machines"])("names no such load for %s", { tags: ["slow"] }, (name) => {
+  test.each(["one-machine", "twelve-machines"] as const)("names no such load for %s", { tags: ["slow"] }, (name) => {
     expect(findShardingLoad(SHIPPED[name])).toBeUndefined();
   });
 });
