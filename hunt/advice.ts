@@ -1,6 +1,6 @@
 /** What to do after a hunt. The page shows all of it, and the terminal only the next steps. */
 import { basename } from "node:path";
-import { fileReplay, seedReplay, shellWord } from "../explain/replay-command.ts";
+import { fileReplay, formatCommand, seedReplay, shellWord } from "../explain/replay-command.ts";
 import { SECOND } from "../host/time.ts";
 import { checkedMessage } from "../messages/english.ts";
 import type { HuntAdvice } from "../report/hunt/hunt-schema.ts";
@@ -38,7 +38,7 @@ function formatHunt(request: HuntRequest, limits: string): string {
   const { word, shard, resume } = request;
   const part = shard === undefined ? "" : ` --shard ${shard.index}/${shard.of}`;
   const file = resume === undefined ? "" : ` --resume ${shellWord(resume)}`;
-  return `npx faultline hunt ${shellWord(word)}${limits}${part}${file}${knownOptions(request)}`;
+  return `${formatCommand("hunt", word)}${limits}${part}${file}${knownOptions(request)}`;
 }
 
 /**
@@ -79,7 +79,7 @@ function adviseCheck({ request, findings }: HuntOutcome): HuntAdvice {
       built === undefined || OF_PACKAGE.test(built)
         ? checkedMessage("hunt-next-cases")
         : checkedMessage("hunt-next-build", { file: basename(built) }),
-    lines: listCases(findings).length === 0 ? [] : [`npx faultline run --cases ${shellWord(request.cases)}`],
+    lines: listCases(findings).length === 0 ? [] : [formatCommand("run", "--cases", request.cases)],
   };
 }
 
@@ -104,11 +104,11 @@ function adviseOnCases({ request, findings, hasEndedAtFinding }: HuntOutcome): H
     },
     {
       message: checkedMessage("hunt-next-shrink"),
-      lines: large.map(shellWord).map((file) => `npx faultline shrink ${file} --out ${file}`),
+      lines: large.map((file) => formatCommand("shrink", file, "--out", file)),
     },
     {
       message: checkedMessage("hunt-next-known"),
-      lines: known === "" ? [] : [`npx faultline hunt ${shellWord(request.word)} --known ${known}`],
+      lines: known === "" ? [] : [`${formatCommand("hunt", request.word)} --known ${known}`],
     },
   ];
 }
@@ -155,7 +155,7 @@ function adviseOnUntested(outcome: HuntOutcome, isComplete: boolean): HuntAdvice
     },
     {
       message: checkedMessage("hunt-next-untested-avoided"),
-      lines: hasAvoided ? [`npx faultline hunt ${shellWord(request.word)}`] : [],
+      lines: hasAvoided ? [formatCommand("hunt", request.word)] : [],
     },
   ];
 }

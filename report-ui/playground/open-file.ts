@@ -1,4 +1,5 @@
 import { findFullWidth, type FullWidthMistake } from "../../checkers/text/full-width.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
 import { parseCase } from "../../runs/plans/case.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { PlanError } from "../../runs/plans/plan-error.ts";
@@ -36,10 +37,10 @@ export class FileRefusedError extends Error {
 export function openFile(file: string, text: string): OpenedRun {
   if (text.length > LARGEST_FILE) throw new FileRefusedError("too-large", `${LARGEST_FILE / 1024 / 1024} MiB`);
   if (/\.[cm]?[jt]sx?$/i.test(file))
-    throw new FileRefusedError("module", `npx faultline run ./${file} --reporter html=report.html`);
+    throw new FileRefusedError("module", formatCommand("run", `./${file}`, "--reporter", "html=report.html"));
   const content = parseJson(text);
   if (typeof content === "object" && content !== null && "format" in content && content.format === "faultline-report") {
-    throw new FileRefusedError("report", `npx faultline report ${file} --out report.html`);
+    throw new FileRefusedError("report", formatCommand("report", file, "--out", "report.html"));
   }
   const opened = readContent(content);
   checkTopology(opened.plan);
