@@ -44,8 +44,8 @@ export interface ProgramBlend {
 const UPGRADE_EVERY = 3;
 /** The checklist gets this many times the work of the random runs. */
 const CHECKLIST_WEIGHT = 2;
-/** In a cluster, random runs find more than the items after the opening, so they get most of a short hunt. */
-const WEIGHT_OF_FIRST_ROUND = 1 / 3;
+/** In a cluster, random runs find as much as the items after the opening, and more if the chains of an opener are cheap. */
+const WEIGHT_OF_FIRST_ROUND = { usual: 1, withOpener: 1 / 3 };
 /** What an adapter has asked for comes within this many runs. */
 const DECLARED_RUNS = 5;
 /** The plans of these seeds show what the runs of a scenario usually cost. */
@@ -132,8 +132,8 @@ export class ProgramRuns {
   private takeItem(item: ChecklistItem): ScheduledRun {
     const work = this.blend.countWork(item);
     const isEarly = this.takenItems++ < this.earlyItems;
-    const weight =
-      this.blend.isCluster === true && item.stage === "first-round" ? WEIGHT_OF_FIRST_ROUND : CHECKLIST_WEIGHT;
+    const ofFirstRound = WEIGHT_OF_FIRST_ROUND[this.blend.opener === undefined ? "usual" : "withOpener"];
+    const weight = this.blend.isCluster === true && item.stage === "first-round" ? ofFirstRound : CHECKLIST_WEIGHT;
     this.spent[isEarly ? "firstRound" : "laterItems"] += work;
     if (!isEarly) this.randomShare += work / weight;
     return item;

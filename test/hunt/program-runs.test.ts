@@ -49,11 +49,13 @@ test("an opener takes turns with the items of the opening, after the first five"
   ).toEqual([5, 7, 9]);
 });
 
-test("after its opening, the random runs of a cluster get three quarters of the work", () => {
+test("after its opening, the random runs of a cluster get half of the work, or three quarters with an opener", () => {
   const items = ITEMS.map((item, place): ChecklistItem => ({ ...item, stage: place < 10 ? "opening" : "first-round" }));
   const { during } = schedule({ cheap: 1, costly: 1 }, { isCluster: true }, items);
   expect(during.findIndex(isRandom)).toBe(10);
-  expect(shareOf(during.slice(10), isRandom)).toBeCloseTo(3 / 4, 1);
+  expect(shareOf(during.slice(10), isRandom)).toBeCloseTo(1 / 2, 1);
+  const opened = schedule({ cheap: 1, costly: 1 }, { isCluster: true, opener: named("cheap") }, items);
+  expect(shareOf(opened.during.slice(15), isRandom)).toBeCloseTo(3 / 4, 1);
 });
 
 test("once only the items for its disks are left, the random runs of a cluster get a third of the work", () => {
