@@ -6,6 +6,7 @@ import { ClusterCourse, SHORT_OUTAGE } from "../checklist/replication/cluster-co
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { defineScenario, type Scenario } from "../kit.ts";
 import { isReplicated } from "../survey/node-roles.ts";
+import { SURVEYED } from "../survey/survey-plan.ts";
 import { ChainClients } from "./clients.ts";
 import { ChainFaults } from "./faults.ts";
 
@@ -46,7 +47,7 @@ export function faultChainsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
       faults.delayMessagesSince(start);
       course.now += cluster.failovers(SHORT_OUTAGE);
       clients.compareReplicas();
-      return course.finish();
+      return { ...course.finish(), onCall: SURVEYED.onCall };
     },
   });
 }

@@ -37,6 +37,13 @@ test("a correct cluster passes, while faults strike at its unusual steps and cli
   expect(new Set(answered.flatMap(({ readOnly, node }) => (readOnly ? node : []))).size).toBe(3);
 });
 
+test("an operator on call finishes a failover that a kill has interrupted", async () => {
+  const design = topologies.get("wal-stream:async") as Topology;
+  const { onCall, ...unattended } = (await drawPlans(design, 52))[51];
+  expect((await runQuickly(design, unattended)).findings).toMatchObject([{ kind: "no-recovery" }]);
+  expect((await runQuickly(design, { ...unattended, onCall })).verdict).toBe("holds");
+});
+
 test("some node is away for most of a run, and a further fault may strike another node meanwhile", async () => {
   const plans = await drawPlans({ ...raft, actions: [], faultModel: tolerates("kill") }, 12);
   for (const { faults, healing } of plans) {
