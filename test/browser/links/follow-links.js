@@ -148,7 +148,11 @@ async function readTarget(page, href) {
 async function readStory(page) {
   const { topic, harm, steps, ...run } = await readRun(page);
   // The story of a harm is that of a finding, if the design forbids the harm.
-  return { ...run, harm, topic: [topic, harm], hasSteps: steps > 0 };
+  const topics = [topic, harm];
+  // A read that misses a lost write is stale too. It stands for the stale reads only if the run has no others.
+  const otherReads = await page.locator('.run-others a[href$="/stale-reads"]').count();
+  if (harm === "lost-writes" && otherReads === 0) topics.push("stale-reads");
+  return { ...run, harm, topic: topics, hasSteps: steps > 0 };
 }
 
 /** @param {Page} page */
