@@ -57,6 +57,7 @@ const ALL = Object.values(FIGURE_GROUPS).flat();
 
 /** Returns the figure that a column shows. Columns of different groups have the same heads, so the first one counts. */
 function figureUnder(head: string, ids: readonly string[]): string {
+  if (head === say("needs-cost-dollars")) return "monthly-cost";
   const id = ids.find((each) =>
     [say(`head-measured-${each}`), say(`measured-${each}`), say(`lesson-measured-${each}`)].includes(head),
   );

@@ -233,5 +233,7 @@ test("a read without a write-back is found, and shrinks to a few operations at d
   if (!("plan" in shrunk)) return expect.fail("the run did not repeat");
   const steps = shrunk.plan.clients.flatMap((client) => client.steps);
   expect(steps.length).toBeLessThanOrEqual(6);
-  expect(new Set(steps.map(({ target }) => target.via)).size).toBeGreaterThan(1);
+  // The verifier may make the second read.
+  const reads = shrunk.report.operations.filter(({ readOnly }) => readOnly);
+  expect(new Set(reads.map(({ node }) => node)).size).toBeGreaterThan(1);
 });

@@ -39,9 +39,10 @@ test("a correct cluster passes, while faults strike at its unusual steps and cli
 
 test("an operator on call finishes a failover that a kill has interrupted", async () => {
   const design = topologies.get("wal-stream:async") as Topology;
-  const { onCall, ...unattended } = (await drawPlans(design, 52))[51];
+  const plan = (await drawPlans(design, 52))[51];
+  const { onCall: _, ...unattended } = plan;
   expect((await runQuickly(design, unattended)).findings).toMatchObject([{ kind: "no-recovery" }]);
-  expect((await runQuickly(design, { ...unattended, onCall })).verdict).toBe("holds");
+  expect((await runQuickly(design, plan)).verdict).toBe("holds");
 });
 
 test("some node is away for most of a run, and a further fault may strike another node meanwhile", async () => {

@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { IndexedRun } from "../../../explain/timeline/indexed-run.ts";
 import { parseQuery } from "../../../explain/timeline/query.ts";
 import { RunSearch } from "../../../explain/timeline/search-run.ts";
-import { say } from "../../../messages/render.ts";
 import { traceOf } from "../support/trace-of.ts";
 import { sourceOf } from "./scripted-run.ts";
 
@@ -37,8 +36,8 @@ describe("a search", () => {
     ["key:k2", [2]],
     ["000005", [3]],
     ["启用", [4]],
-    [`"${say("en", "event-version-installed", { version: 12 })}"`, [4]],
-    [`"${say("en", "event-version-installed", { version: 13 })}"`, []],
+    ['"n1 installs version 12"', [4]],
+    ['"n1 installs version 13"', []],
     ["s:past", [0, 1, 2]],
     ["s:future", [2, 3, 4]],
     ["s:wrong", [2]],
