@@ -21,16 +21,15 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
   const sections = useMemo(() => documentClaims(report ?? { claims: [] }), [report]);
   const language = page.language.value;
   const answers = useMemo(() => documentAnswers(comparedBy(report ?? {}), language), [report, language]);
-  const { section, verdict, claim } = page.settings;
+  const { section, claim } = page.settings;
   useEffect(() => {
     document.querySelector(".claim.asked, .asked-part")?.scrollIntoView();
-  }, [section, verdict, claim]);
+  }, [section, claim]);
   const all = sections.flatMap(({ items }) => items);
   const count = (wanted: string): number => all.filter((item) => item.verdict === wanted).length;
   const measurable = all.length - count("assumptions") - count("judgement");
   const judged = all.filter((item) => item.judged).length;
-  // Only the addresses of older pages name a verdict.
-  const isAsked = (item: DocumentClaim): boolean => item.claim.id === claim || item.verdict === verdict;
+  const isAsked = (item: DocumentClaim): boolean => item.claim.id === claim;
   return (
     <article class="document">
       <h1>{page.say("document-title")}</h1>
@@ -50,7 +49,7 @@ export function DocumentScreen({ report }: { readonly report: SuiteReport | unde
           <Fold
             name="part"
             title={<PartTitle id={id} items={items} />}
-            opensFor={id === section || items.some(isAsked) ? [section, verdict, claim].join() : undefined}
+            opensFor={id === section || items.some(isAsked) ? [section, claim].join() : undefined}
           >
             {() => (
               <ul>

@@ -112,7 +112,7 @@ export async function doReaderTasks({ check, say, open, address }) {
   }
 
   // Follow an older link to the list of events.
-  await start("#m1/0/failover/wal-stream:semi/1/events");
+  await start("#m1/0/failover/wal-stream:semi/1/timeline");
   await page.waitForSelector(".row-event");
   await inEachLanguage(page, async (language) => {
     const row = await page.locator('.row-event[aria-selected="true"]').boundingBox();

@@ -98,11 +98,8 @@ test.each(["SD-13", "SD-14", "SD-15", "SD-17", "SD-19"])("%s leads to a figure, 
   expect(route.at === "figures" ? route.settings.system : measureNamed(parseMomentCode(address).finding)).toBeDefined();
 });
 
-test("an address marks the part that it names, or the claims with its verdict", { tags: ["slow"] }, () => {
+test("an address marks the part that it names", { tags: ["slow"] }, () => {
   expect(open("#document?section=table").all(".asked-part")[0].text).toContain(english["claim-T-raft-use"]);
-  const refuted = claims.filter((claim) => claim.all("b")[0].text === "refuted");
-  const marked = open("#document?verdict=refuted").all(".asked");
-  expect(marked.map(({ text }) => text)).toEqual(refuted.map(({ text }) => text));
 });
 
 test("the address of a claim marks it, and its verdict stands beside what the document said", () => {

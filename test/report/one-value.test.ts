@@ -223,10 +223,10 @@ function readPage(): Reading[] {
   );
   const screens = STANDARD_NAMES.flatMap((system) => {
     // The page must open with the system that `start` reports on.
-    const hash = system === "one-rack" ? "#comparison" : `#comparison?system=${system}`;
-    const page = draw(h(FiguresScreen, { report }), hash);
+    const query = system === "one-rack" ? "" : `?system=${system}`;
+    const page = draw(h(FiguresScreen, { report }), `#figures${query}`);
     return [
-      ...readings("page's choice", system, inPageChoice(draw(h(NeedsScreen, { report }), hash))),
+      ...readings("page's choice", system, inPageChoice(draw(h(NeedsScreen, { report }), `#needs${query}`))),
       ...readings("page", system, inPageTables(page)),
     ];
   });

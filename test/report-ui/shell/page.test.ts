@@ -101,7 +101,7 @@ describe("the page", () => {
   });
 
   test("gives each state of a run a code that leads back to it, even if others have the same time", async () => {
-    const page = open("#m1/abc/failover/single/1/moment");
+    const page = open("#m1/abc/failover/single/1/story");
     await expect.poll(() => page.run.view).toBeDefined();
     for (const rank of [12, 13, 14]) {
       page.run.view?.moveTo(rank);
