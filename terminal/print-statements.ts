@@ -1,4 +1,4 @@
-import { plainMessage } from "../explain/story/describe-story.ts";
+import { plainMessage } from "../explain/story/words/plain-names.ts";
 import type { Interleaving, StatementRow } from "../explain/story/statements/interleave.ts";
 import type { Story } from "../explain/story/story.ts";
 import type { Message } from "../host/text/message.ts";

@@ -1,9 +1,13 @@
-import { legendOf, notesOf, plainHost, plainMessage } from "../explain/story/describe-story.ts";
+import { word } from "../explain/story/words/word.ts";
+import { legendOf } from "../explain/story/words/legend.ts";
+import { notesOf } from "../explain/story/words/notes.ts";
+import { plainHost } from "../explain/story/words/plain-names.ts";
 import { SEVERITY_MARKS } from "../report/hazard-text.ts";
 import type { MessageId } from "../messages/english.ts";
 import { severityOfStory } from "../report/severity.ts";
 import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../explain/story/copies/record-write.ts";
 import { decisiveStep, timeInStory, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
+import { isSameFact, listParts } from "../explain/story/fact.ts";
 import { fitStory, selectAll, type Excerpt } from "./fit-story.ts";
 import { paintOfSeverity } from "./print-data.ts";
 import { printStatements, statementLines } from "./print-statements.ts";
@@ -81,7 +85,7 @@ function printSteps(out: Terminal, story: Story, excerpt: Excerpt, rows: StoryRo
     for (const line of listLogLines(step, excerpt, out))
       out.write(`${margin}${out.dim(`${lanes.below(step)}    ${fit(line, room - 2).trimEnd()}`)}\n`);
     for (const cause of causesOf(step)) {
-      const text = `← ${out.render(plainMessage(story, cause.message))}${nameRow(rows?.ofCause(cause))}`;
+      const text = `← ${out.render(word(cause.fact, story))}${nameRow(rows?.ofCause(cause))}`;
       for (const line of wrap(text, room - 2, "  "))
         out.write(`${margin}${out.dim(`${lanes.below(step)}    ${line}`)}\n`);
     }
@@ -157,19 +161,19 @@ function isAllowed({ finding, harm }: Story): boolean {
   return finding === undefined && harm !== undefined;
 }
 
-function textOf({ message, wrong, protects }: StoryStep, story: Story, out: Terminal): string {
+function textOf({ fact, wrong, protects }: StoryStep, story: Story, out: Terminal): string {
   const mark = wrong ? SEVERITY_MARKS[severityOfStory(story) ?? "severe"] : protects && SEVERITY_MARKS.none;
-  return `${out.render(plainMessage(story, message))}${mark === undefined ? "" : ` ${mark}`}`;
+  return `${out.render(word(fact, story))}${mark === undefined ? "" : ` ${mark}`}`;
 }
 
 /** Returns the cause and the remedy. If the cause is unknown, it returns the observation. */
 function conclusionOf(story: Story, out: Terminal): string[] {
   const { steps, why, explained, safe, remedy } = story;
   const labelled = (label: MessageId, text: string): string => out.say(label) + out.colon + text;
-  const sentence = out.render(plainMessage(story, why));
-  const isTold = steps.some(({ message }) => out.render(message).includes(out.render(why)));
+  const sentence = out.render(word(why, story));
+  const isTold = steps.some(({ fact }) => listParts(fact).some((part) => isSameFact(part, why)));
   const seen = isTold ? [] : [labelled("story-seen", sentence)];
-  const facts = (story.facts ?? []).map((fact) => out.render(plainMessage(story, fact)));
+  const facts = (story.facts ?? []).map((fact) => out.render(word(fact, story)));
   const cause = [...facts, ...(explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen)];
   if (remedy === undefined) return cause;
   return [

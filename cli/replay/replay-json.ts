@@ -1,3 +1,4 @@
+import { word } from "../../explain/story/words/word.ts";
 import type { Message } from "../../host/text/message.ts";
 import { dataResult } from "../../explain/data-result.ts";
 import { gapMessage } from "../../explain/describe-problem.ts";
@@ -41,7 +42,7 @@ export function replayJson({ plan, shows, report, story, shown, against }: Repla
     time: step.time,
     host: step.hosts[0],
     violation: step.wrong,
-    text: textOf(step.message),
+    text: textOf(word(step.fact)),
   }));
   return JSON.stringify(
     {
@@ -66,7 +67,7 @@ export function replayJson({ plan, shows, report, story, shown, against }: Repla
         text: textOf(message),
       })),
       story: story === undefined ? null : storyJson(story, language),
-      explanation: story === undefined ? null : textOf(story.why),
+      explanation: story === undefined ? null : textOf(word(story.why)),
       events: steps,
       earlierEvents: 0,
       ...(shown && eventsJson(shown, language)),

@@ -2,7 +2,7 @@ import type { Lifetime } from "../../explain/facts/lifetimes.ts";
 import { positionOf } from "../../explain/timeline/row-position.ts";
 import type { RunSequence } from "../../explain/timeline/run-sequence.ts";
 import type { EventRow, GapRow, Sequence } from "../../explain/timeline/sequence.ts";
-import { isService } from "../../explain/wording/message-name.ts";
+import { isService } from "../../explain/facts/traffic.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { displayWidth, wrap, type Paint, type Terminal } from "../../terminal/terminal.ts";
 

@@ -1,7 +1,7 @@
 import { partitionPoint } from "../../host/partition-point.ts";
 import { isEvent, eventField } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { isRoutineMessage } from "../wording/message-name.ts";
+import { isRoutineMessage } from "../facts/traffic.ts";
 import type { MessageScene } from "./scene.ts";
 
 /** A message is drawn for at most this many beats before it arrives, or delayed messages would fill the picture. */

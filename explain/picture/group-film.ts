@@ -1,7 +1,7 @@
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import { isLeading } from "../facts/leaders.ts";
-import { isService } from "../wording/message-name.ts";
+import { isService } from "../facts/traffic.ts";
 import { cellAt, columnsOf, isPassedOver, type LogInTerm } from "./log-history.ts";
 import type { RunIndex } from "./run-index.ts";
 import type { StoreScene } from "./scene.ts";

@@ -1,5 +1,6 @@
 import { VERIFIER } from "../../runs/plans/machine-names.ts";
 import { chosenSteps, decisiveStep, type Story, type StoryStep } from "../story/story.ts";
+import { listParts } from "../story/fact.ts";
 import { indexOf, type PicturedRun } from "./run-index.ts";
 import type { OperationScene } from "./scene.ts";
 import { isWrite, resultOf } from "./write-index.ts";
@@ -36,7 +37,7 @@ export function focusOf(run: PicturedRun, story: Story): StoryFocus {
   const [result] = open;
   const writes = chosen.filter((each) => isWrite(each) && each !== result);
   const write =
-    writes.findLast((each) => resultOf(each) === why.params["value"]) ??
+    writes.findLast((each) => listParts(why).some((part) => "value" in part && part.value === resultOf(each))) ??
     writes.findLast(({ outcome }) => outcome === "ok");
   return { story, steps, operations, write, result };
 }

@@ -1,11 +1,8 @@
 /** An adapter follows redirects, so the node that a client has asked need not be the one whose server answered. */
-import type { Message } from "../../host/text/message.ts";
-import { checkedMessage } from "../../messages/english.ts";
-import { messageOf } from "../wording/record-message.ts";
-import { storyMessage, type Clue, type Trail } from "./clues.ts";
+import type { Clue, Trail } from "./clues.ts";
+import type { FactOf, Reply } from "./fact.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.ts";
 import type { ToldRun } from "./told-run.ts";
-import { printable } from "../../messages/printable.ts";
 
 /** Finds the record that names the server behind a client's answer; undefined if the asked node answered itself. */
 function findRelay(
@@ -62,41 +59,39 @@ export function findNodeOf(run: ToldRun, at: StoryRecord): string | undefined {
 
 /** Makes the answers of a trail quote the replies of the servers, and name the nodes that gave them. */
 export function quoteReplies(run: ToldRun, trail: Trail): Trail {
-  const { seen } = trail;
-  const relay = findRelay(run, run.trace.records[Number(seen?.params["answerRecord"])]);
+  const { seen, clues } = trail;
+  const relay = findRelay(run, clues.find(({ wrong }) => wrong)?.record);
+  const isOfAnswer = seen?.kind === "seen-stale" || seen?.kind === "seen-older";
   return {
     ...trail,
-    clues: trail.clues.map((clue) => quoteReply(run, clue)),
-    seen: seen && relay ? { ...seen, params: { ...seen.params, host: relay.data.node } } : seen,
+    clues: clues.map((clue) => quoteReply(run, clue)),
+    seen: isOfAnswer && relay ? { ...seen, host: relay.data.node } : seen,
   };
 }
 
 export function quoteReply(run: ToldRun, clue: Clue): Clue {
-  const parts = clue.message === undefined ? describeAnswer(run, clue.record) : undefined;
-  return parts === undefined ? clue : { ...clue, message: storyMessage("answer", { host: clue.record.host }, parts) };
+  return { ...clue, fact: clue.fact ?? (clue as any).message ?? answerAt(run, clue.record) }; // TEMPORARY: message
 }
 
 /** Returns what a client was told, and the reply from which the adapter has made that; undefined without such a reply. */
-export function describeAnswer(
-  run: Pick<ToldRun, "trace" | "operations">,
-  end: StoryRecord,
-): Readonly<Record<"event" | "reply", Message>> | undefined {
-  const problem = describeClientProblem(run, end);
-  if (problem !== undefined) return { event: messageOf(end.data), reply: problem };
+export function answerAt(run: Pick<ToldRun, "trace" | "operations">, end: StoryRecord): FactOf<"answer"> | undefined {
+  const answer = { kind: "answer", host: end.host, data: end.data } as const;
+  const problem = findClientProblem(run, end);
+  if (problem !== undefined) return { ...answer, reply: problem };
   const exchange = findAdapterResult(run, end)?.data.exchange;
   if (exchange === undefined) return undefined;
   const relay = findRelay(run, end);
-  if (relay === undefined) return { event: messageOf(end.data), reply: checkedMessage("answer-reply", { exchange }) };
-  const reply = checkedMessage("answer-reply-relayed", { exchange, asked: relay.host });
-  return { event: messageOf({ ...end.data, node: relay.data.node }), reply };
+  if (relay === undefined) return { ...answer, reply: { kind: "reply", exchange } };
+  const data = { ...end.data, node: relay.data.node } as StoryRecord["data"];
+  return { ...answer, data, reply: { kind: "reply", exchange, asked: relay.host } };
 }
 
 /**
- * Quotes the error or the end of a client program with which an operation has failed; undefined if there was none.
+ * Finds the error or the end of a client program with which an operation has failed; undefined if there was none.
  *
  * @param end the last record of the operation. The problem is traced in the same step
  */
-export function describeClientProblem(run: Pick<ToldRun, "trace">, end: StoryRecord | undefined): Message | undefined {
+export function findClientProblem(run: Pick<ToldRun, "trace">, end: StoryRecord | undefined): Reply | undefined {
   if (end === undefined || !is(end, "client-refused")) return undefined;
   const { host, time, event, index, data } = end;
   const problem = recordsIn(run, time, time)
@@ -104,7 +99,5 @@ export function describeClientProblem(run: Pick<ToldRun, "trace">, end: StoryRec
     .filter((record) => record.host === host && record.event === event && record.index < index)
     // A client traces a scan without a key.
     .findLast((record) => data.op === "scan" || record.data.key === data.key);
-  if (problem === undefined) return undefined;
-  const text = printable(problem.data.text);
-  return checkedMessage(`answer-${problem.data.kind}`, { text });
+  return problem && { kind: "client-problem", problem: problem.data.kind, text: problem.data.text };
 }

@@ -9,7 +9,7 @@ import type { Topology } from "../../topologies/definition/topology.ts";
 import { ContentIndex } from "../contents/content-index.ts";
 import { judgeExperiment, planExperiment } from "../experiments/experiment.ts";
 import { RunRecorder } from "../facts/run-recorder.ts";
-import { plainNamesOf } from "./describe-story.ts";
+import { plainNamesOf } from "./words/legend.ts";
 import { familyOf } from "../../topologies/definition/family.ts";
 import { InsidesRecorder } from "../facts/insides-recorder.ts";
 import { is, type StoryTrace } from "../facts/events.ts";
@@ -29,15 +29,14 @@ import {
 import { tellMeasure } from "./tell-measure.ts";
 import { recurrenceIn } from "./reruns/needed-faults.ts";
 import { listDrawnSettings } from "./setting-notes.ts";
-import { decisiveStep, type Story } from "./story.ts";
-import { tellFinding, tellIllustration, tellProtection } from "./tell.ts";
+import type { Story } from "./story.ts";
+import { tellFinding, tellIllustration } from "./tell.ts";
+import { nameOldManifest, tellProtection } from "./tell-protection.ts";
 import type { ToldRun } from "./told-run.ts";
 import { recallRerunsOf } from "../experiments/rerun-results.ts";
 import { createReruns, type RerunOptions } from "../experiments/reruns.ts";
 import { hasStrictFileLoss, tryExt4, toRemedy, tryRemedy } from "./reruns/try-remedy.ts";
 import type { HazardId } from "../../scenarios/hazards/all.ts";
-import { storyMessage } from "./clues.ts";
-import { prove } from "./evidence/prove.ts";
 
 /** A run whose whole trace was kept. */
 export interface TracedRun {
@@ -214,19 +213,6 @@ function listRefusedFeatures({ trace, operations }: ToldRun): Pick<Story, "refus
 }
 
 /**
- * The checkers blame each missing table on the compaction, which is the document's first problem. If a cached manifest
- * has hidden the compaction, the run shows the timeline of its second problem.
- */
-function nameOldManifest(run: ToldRun, story: Story): Story {
-  const at = run.trace.records[decisiveStep(story)?.record ?? -1];
-  if (story.cause?.kind !== "table-vanished" || at === undefined) return story;
-  const cached = storyMessage("manifest-cached", story.why.params);
-  if (prove({ ...run, fields: [], reported: undefined }, cached, at) === undefined) return story;
-  const facts = [cached, ...(story.facts ?? [])];
-  return { ...story, title: storyMessage("title-old-manifest"), claim: "SD-26", facts };
-}
-
-/**
  * Two hazards are named after files that nodes share. If each node has its own files, this adds a sentence that says
  * so. Without it, a reader would look for a manifest or a compaction behind a read that is stale for another reason.
  */
@@ -234,9 +220,6 @@ function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undefined): 
   if (hazard !== "manifest" && hazard !== "compaction") return story;
   const kind = story.harm?.harm === "stale-reads" && story.cause?.isShownEarly !== true ? story.cause?.kind : undefined;
   const lags = kind === "read-without" || kind === "read-unapplied";
-  const [first] = run.trace.records;
-  if (!(lags || story.safe) || first === undefined) return story;
-  const files = storyMessage(`own-files-${hazard}`);
-  if (prove({ ...run, fields: [], reported: undefined }, files, first) === undefined) return story;
-  return { ...story, facts: [files, ...(story.facts ?? [])] };
+  if (!(lags || story.safe) || run.machines.disks.length > 0) return story;
+  return { ...story, facts: [{ kind: "own-files", hazard }, ...(story.facts ?? [])] };
 }

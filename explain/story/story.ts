@@ -6,6 +6,7 @@ import type { CopyRecord } from "../facts/copy-record.ts";
 import type { SharedEpoch } from "../facts/leaders.ts";
 import { formatTime } from "../../messages/format.ts";
 import type { SettingValue } from "../../topologies/definition/settings.ts";
+import type { Fact, Received } from "./fact.ts";
 import type { Interleaving } from "./statements/interleave.ts";
 import type { CauseKind } from "../../scenarios/remedies.ts";
 
@@ -32,8 +33,7 @@ export interface StepCause {
   readonly record: number;
   /** The index of the record of its first sending. */
   readonly sent: number;
-  /** Gives its fields, and the receiver's state before it arrived. */
-  readonly message: Message;
+  readonly fact: Received;
   /** Present if it set off a step that decided the finding. A plain replay prints only such messages. */
   readonly isDecisive?: true;
 }
@@ -48,7 +48,7 @@ export interface StoryStep {
   readonly event?: number;
   /** The machines that the step names; the first is the one on which it happened. */
   readonly hosts: readonly string[];
-  readonly message: Message;
+  readonly fact: Fact;
   /** Whether this is the step in which the finding or the harm shows, also if the mode allows that harm. */
   readonly wrong: boolean;
   /** Its place in the order of importance, from 0. A terminal that lacks room leaves out the highest ranks. */
@@ -57,7 +57,7 @@ export interface StoryStep {
   readonly added?: "essential" | "optional";
   /** Present in the step of a safe run in which the design protects the data. */
   readonly protects?: true;
-  /** The indexes of the records that prove it; by default, its own. */
+  /** The indexes of the records that show it; by default, its own. */
   readonly evidence?: readonly number[];
   /** The messages after which a node took over, dropped a copy or answered, in order of time. */
   readonly causes?: readonly StepCause[];
@@ -125,15 +125,13 @@ export interface Story {
   /** The statements of the transactions that it is about, if they tell more than the steps. */
   readonly interleaving?: Interleaving;
   /** The cause, what protected the data, or what was seen if the run does not show the cause. */
-  readonly why: Message;
-  /** Whether `why` names a cause. It does not if anything was left out. */
+  readonly why: Fact;
+  /** Whether `why` names a cause. */
   readonly explained: boolean;
-  /** Present if `why` names a cause in the data. The stories of earlier releases lack it. */
+  /** Present if `why` names a cause in the data. */
   readonly cause?: StoryCause | undefined;
-  /** The indexes of the records that prove `why` and the title. */
+  /** The indexes of the records that show `why`. */
   readonly evidence: readonly number[];
-  /** The ids of the sentences that were left out, because the run does not show all that they state. */
-  readonly omitted: readonly string[];
   readonly remedy: Remedy | undefined;
   /** Every machine that the story names, and a shared disk, in the order of a timeline's lanes. */
   readonly machines: readonly string[];
@@ -156,7 +154,7 @@ export interface Story {
   /** The copies of the write that was lost, missed or protected, if they are all known. */
   readonly copies?: CopyRecord | undefined;
   /** What stands between the steps and `why`, such as the count of the copies. */
-  readonly facts?: readonly Message[] | undefined;
+  readonly facts?: readonly Fact[] | undefined;
   /** Present if the plan also has the finding when no node gets the new build of a server. */
   readonly build?: "old";
   /** Present if it follows a change or an epoch through a cluster of servers, so that its steps need lanes. */

@@ -67,7 +67,7 @@ export function tellMeasure(run: ToldRun, metrics: RunMetrics, name: string): St
     (stopped && followOutage(run, affected, findPeriod(run, affected, metrics, name))) ??
     (timed && followSlowest(run, affected, ofClients)) ??
     followCourse(run, affected);
-  const body = compose({ ...run, fields: [], reported: undefined }, { clues, why: undefined }, MAX_STEPS);
+  const body = compose(run, { clues, why: undefined, seen }, MAX_STEPS);
   return { ...body, measure: name, title: describeValue(metrics, name), why: seen };
 }
 

@@ -6,8 +6,8 @@ import { accessesOf } from "../../runs/plans/operation-table.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { FieldChange } from "../facts/field-history.ts";
-import { clueAt, Weight, type Clue, type Trail } from "./clues.ts";
-import { compose, MAX_FOLLOWED, quoteFinding, rankClues, type Body } from "./compose.ts";
+import { clueAt, reportedBy, Weight, type Clue, type Trail } from "./clues.ts";
+import { compose, MAX_FOLLOWED, rankClues, type Body } from "./compose.ts";
 import { explainFiles, type FilesTrail } from "./files/explain-files.ts";
 import { hasHeldKey, lostFileClues } from "./files/lost-files.ts";
 import { listFurther } from "./on-the-way/list-further.ts";
@@ -71,24 +71,23 @@ export async function tellTrail(subject: Subject, found: Trail): Promise<Body> {
     .flatMap((each) => run.operations[each] ?? []);
   const keys = trail.keys?.length ? trail.keys : operations.flatMap(keysOf);
   const spaces = operations.flatMap(accessesOf).map(({ space }) => space);
-  const sources = { ...run, fields, reported: finding.message };
   const story = compose(
-    sources,
+    run,
     {
       ...trail,
       facts: [...(trail.facts ?? []), ...describeStruckProgram(focused)],
-      seen: trail.seen ?? statements?.conclusion,
+      seen: trail.seen ?? statements?.conclusion ?? reportedBy(finding),
       clues: isRace ? omitReplies([...ofStatements, ...clues]) : [...clues, ...ofStatements],
     },
     trail.copies ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),
     (chosen) => listFurther(run, { keys, spaces }, focused, chosen, isRace ? "faults" : scopeOf(run)),
   );
   let { steps } = story;
-  if (isRace) steps = focusOnRace(sources, steps, interleaving);
-  else if (scopeOf(run) !== "faults") steps = markOverlaps(sources, steps);
+  if (isRace) steps = focusOnRace(run, steps, interleaving);
+  else if (scopeOf(run) !== "faults") steps = markOverlaps(run, steps);
   return {
     ...story,
-    ...(interleaving ? { interleaving, steps: labelSteps(sources, steps, interleaving) } : { steps }),
+    ...(interleaving ? { interleaving, steps: labelSteps(run, steps, interleaving) } : { steps }),
     faults: focused.summary,
     claim: story.explained && files?.why === undefined ? trail.claim : undefined,
   };
@@ -101,11 +100,10 @@ async function inquire(subject: Subject, found: Trail): Promise<Inquiry> {
   const ranked = rankClues(found.clues.filter(({ weight }) => weight >= least));
   const followed = found.copies !== undefined || found.needsAllClues === true ? ranked : ranked.slice(0, MAX_FOLLOWED);
   const at = followed[0]?.record;
-  const write = run.operations[Number((found.seen ?? found.why)?.params["operation"] ?? finding.related?.[0])];
+  const write = found.missed?.change ?? run.operations[finding.related?.[0] ?? -1];
   const stores = found.copies === undefined ? storeClues(run, write, at) : [];
-  const isMissed =
-    at !== undefined && (found.seen?.params["operation"] !== undefined || judged?.harm === "lost-writes");
-  const witness = run.trace.records[Number(found.seen?.params["witnessRecord"])];
+  const isMissed = at !== undefined && (found.missed !== undefined || judged?.harm === "lost-writes");
+  const witness = found.missed?.witness;
   const files =
     at !== undefined && stores.length === 0 && needsExperiments(run, finding, found, isMissed)
       ? await explainFiles(run, { finding, at, missed: isMissed ? write : undefined, witness })
@@ -130,7 +128,7 @@ function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMis
 function addFiles({ finding }: Subject, trail: Trail, { why, facts }: FilesTrail, isMissed: boolean): Trail {
   if (why === undefined) return { ...trail, facts: [...facts, ...(trail.facts ?? [])] };
   // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
-  const symptom = isMissed && trail.seen === undefined ? [quoteFinding(finding.message)] : [];
+  const symptom = isMissed && trail.seen === undefined ? [reportedBy(finding)] : [];
   return { ...trail, why, cause: { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };
 }
 
@@ -145,7 +143,7 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
   );
   const roles = listRoles(inquiry, fields, [...(faults.summary.complete ? faults.clues : []), ...own, ...stores]);
   // A story with too many steps drops the last clues, so those that show two primaries at once come early.
-  const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
+  const steps = [...own, ...roles.filter(({ fact }) => fact?.kind === "role-shared"), ...stores, ...roles];
   // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
   // whose cause is known.
   const isSettled = isStall(finding) || (!isBroken && trail.why !== undefined);

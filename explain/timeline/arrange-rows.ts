@@ -3,7 +3,7 @@ import { type EventOf, type TraceKind } from "../../runs/events.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isDown } from "../facts/outages.ts";
-import { isService } from "../wording/message-name.ts";
+import { isService } from "../facts/traffic.ts";
 import { Presence, type EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { listPositions } from "./row-position.ts";

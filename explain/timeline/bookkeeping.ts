@@ -2,7 +2,7 @@ import { eventField, isEvent, type Padded, type RunEvent, type TraceKind } from 
 import { listKinds } from "../../runs/faults/fault-table.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
-import { isKeepAlive, isService } from "../wording/message-name.ts";
+import { isKeepAlive, isService } from "../facts/traffic.ts";
 import { isControlPacket, isOpeningPacket } from "./transmissions.ts";
 
 /** Events whose result has an event of its own. */

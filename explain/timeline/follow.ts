@@ -3,7 +3,8 @@ import { render } from "../../messages/render.ts";
 import { eventField } from "../../runs/events.ts";
 import { baseName } from "../contents/formats/files.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
-import { plainMessage } from "../story/describe-story.ts";
+import { plainMessage } from "../story/words/plain-names.ts";
+import { listParts } from "../story/fact.ts";
 import { findRowOfStep } from "../story/steps/step-row.ts";
 import { chosenSteps, decisiveStep } from "../story/story.ts";
 import type { IndexedRun } from "./indexed-run.ts";
@@ -70,14 +71,15 @@ export class Followables {
     const { story } = run.source;
     if (story === undefined) return undefined;
     if (story.copies !== undefined) return this.name("write", nameWrite(story.copies));
-    const { params } = story.why;
+    const parts = listParts(story.why);
     const decisive = run.records[decisiveStep(story)?.record ?? -1];
-    const file = params["file"] ?? (decisive && eventField(decisive.data, "file"));
+    const file = parts.find((part) => "file" in part)?.file ?? (decisive && eventField(decisive.data, "file"));
     if (typeof file === "string" && this.files.has(baseName(file))) return this.name("file", baseName(file));
     const told = chosenSteps(story).flatMap((step) => run.records[findRowOfStep(step, run.records)] ?? []);
     const changes = told.filter(({ data }) => data.kind === "client-answered" && eventField(data, "op") !== "read");
     const writes = changes.flatMap((record) => writesIn(run, record)).filter(({ key }) => story.keys.includes(key));
-    const write = writes.findLast(({ value }) => value === params["value"]) ?? writes.at(-1);
+    const write =
+      writes.findLast(({ value }) => parts.some((part) => "value" in part && part.value === value)) ?? writes.at(-1);
     if (write !== undefined) return this.name("write", nameWrite(write));
     return story.keys[0] === undefined ? undefined : this.name("key", story.keys[0]);
   }

@@ -2,7 +2,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { causalFuture, causalPast } from "../facts/causality.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { filesIn } from "./mentions.ts";
-import { isRoutineMessage } from "../wording/message-name.ts";
+import { isRoutineMessage } from "../facts/traffic.ts";
 
 /** The maximum number of causes, and of effects, to list. */
 const MAX_LISTED = 5;

@@ -1,7 +1,8 @@
 import { MICROSECOND } from "../../host/time.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Lane } from "./lanes.ts";
-import { isHandshake, withoutAbout } from "../wording/message-name.ts";
+import { isHandshake } from "../facts/traffic.ts";
+import { withoutAbout } from "../wording/message-name.ts";
 
 /** The thread id for the messages that a machine sends. The rows of the machine's lane use ids from 1. */
 const MESSAGES = 0;

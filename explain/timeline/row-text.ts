@@ -1,3 +1,4 @@
+import { word } from "../story/words/word.ts";
 import type { Message } from "../../host/text/message.ts";
 import { checkedMessage, english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
@@ -9,11 +10,14 @@ import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import type { Lifetime } from "../facts/lifetimes.ts";
-import { plainMessage } from "../story/describe-story.ts";
+import { plainMessage } from "../story/words/plain-names.ts";
+import { isFact, listParts, type Fact } from "../story/fact.ts";
+import type { Part } from "../story/words/phrase.ts";
 import type { StoryStep } from "../story/story.ts";
 import { labelFault } from "./glyph-label.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { isService, nameMessageOf } from "../wording/message-name.ts";
+import { isService } from "../facts/traffic.ts";
+import { nameMessageOf } from "../wording/message-name.ts";
 import { AS_TRACED, messageOf, shownParams } from "../wording/record-message.ts";
 import type { RowText } from "./sequence.ts";
 import { shortenHttp } from "../wording/shorten-http.ts";
@@ -30,18 +34,13 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
   const notes: string[] = [];
   for (const number of run.steps.get(index) ?? []) {
     const step = run.source.story?.steps[number - 1] as StoryStep;
-    const { id, params } = step.message;
+    const { fact } = step;
     const isHere = step.time === time && step.hosts[0] === record.host;
-    if (isHere && isPlainEvent(id)) continue;
-    const slot = findEventSlot(params);
-    if (isHere && slot !== undefined) {
-      const plain = plainMessage(run.source.story ?? {}, step.message).params;
-      sentence = printable(
-        render({ id, params: { ...plain, [slot]: AS_TRACED, [`${slot}.text`]: sentence } }, language),
-      );
-    } else if (isHere && isRetold(run, record, step.message)) {
-      sentence = renderPlainly(run, step.message, language);
-    } else notes.push(renderPlainly(run, step.message, language));
+    if (isHere && fact.kind === "event") continue;
+    const around = isHere ? replaceEvent(fact, { id: AS_TRACED, params: { text: sentence } }) : undefined;
+    const told = renderWorded(run, word(around ?? fact, run.source.story), language);
+    if (around !== undefined || (isHere && isRetold(run, record, fact))) sentence = told;
+    else notes.push(told);
   }
   const [call] = run.contents.of(run.serviceRequestAt(index)?.sent ?? index)?.calledAt ?? [];
   return {
@@ -67,21 +66,18 @@ function describeReference(run: IndexedRun, record: number, language: Language):
   return say(language, isRecorded ? "row-answers" : "row-follows", { event: request.sent });
 }
 
-function isRetold(run: IndexedRun, record: TraceRecord, { id, params }: Message): boolean {
+function isRetold(run: IndexedRun, record: TraceRecord, fact: Fact): boolean {
   const { data } = record;
-  if (isEvent(data, "key-stored")) return data.key === params["key"];
+  if (isEvent(data, "key-stored")) return listParts(fact).some((part) => "key" in part && part.key === data.key);
   // The step about a copy that a crash takes does not say what the disk has lost.
-  return RETOLD.test(data.kind) && id !== "story-copies-lost-crash" && !endsTruncation(run, record);
+  return RETOLD.test(data.kind) && !(fact.kind === "lost" && fact.how === "crash") && !endsTruncation(run, record);
 }
 
-/** Returns the parameter that holds the bare event in a step such as "{event} (down for 2 s)". */
-function findEventSlot(params: Message["params"]): string | undefined {
-  return Object.keys(params).find((name) => /^event(\.event)*$/.test(name) && isPlainEvent(params[name]));
-}
-
-/** A row has the content of its message anyway. */
-function isPlainEvent(id: unknown): boolean {
-  return id === "story-event" || id === "story-event-in-group" || id === "story-message-content";
+/** Puts a row's sentence in the place of the bare event in a step such as "{event} (down for 2 s)". */
+function replaceEvent(fact: Fact, sentence: Message): Part {
+  if (fact.kind === "event") return sentence;
+  const event = "event" in fact && isFact(fact.event) ? replaceEvent(fact.event, sentence) : undefined;
+  return event && ({ ...fact, event } as Fact);
 }
 
 /** Returns the sentence of a record with the run's own names. The reasons of a decision are left to its content. */
@@ -257,5 +253,9 @@ function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {
 }
 
 function renderPlainly(run: IndexedRun, message: Message, language: Language): string {
-  return printable(run.withPlainFiles(render(plainMessage(run.source.story ?? {}, message), language)));
+  return renderWorded(run, plainMessage(run.source.story ?? {}, message), language);
+}
+
+function renderWorded(run: IndexedRun, message: Message, language: Language): string {
+  return printable(run.withPlainFiles(render(message, language)));
 }

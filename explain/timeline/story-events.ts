@@ -7,7 +7,7 @@ import { EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import type { Transmission } from "./transmissions.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import { isService } from "../wording/message-name.ts";
+import { isService } from "../facts/traffic.ts";
 
 /** A person reads this many rows, including those for gaps. */
 export const MAX_STORY_ROWS = 40;
@@ -112,7 +112,7 @@ function preferDisputedObjects(run: IndexedRun, causes: readonly number[]): read
 function findDisputedKeys(run: IndexedRun, causes: readonly number[]): unknown[] {
   const { story } = run.source;
   if (story?.finding !== "invariant-broken") return [];
-  const named = story.why.params["reported.object"];
+  const named = story.why.kind === "reported" ? story.why.message.params["object"] : undefined;
   if (named !== undefined) return [named];
   const deleted = new Set<unknown>();
   const reused = new Set<unknown>();

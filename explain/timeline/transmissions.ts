@@ -1,7 +1,7 @@
 import { MILLISECOND } from "../../host/time.ts";
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { isHandshake } from "../wording/message-name.ts";
+import { isHandshake } from "../facts/traffic.ts";
 
 /** A message that waits or travels for longer has a second row, so that the delay can be seen. */
 export const MAX_PROMPT_DELIVERY = 20 * MILLISECOND;

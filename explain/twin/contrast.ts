@@ -1,4 +1,4 @@
-import { isRoutineMessage } from "../wording/message-name.ts";
+import { isRoutineMessage } from "../facts/traffic.ts";
 import type { Act } from "./acts.ts";
 import type { AlignedRun } from "./align.ts";
 import { lineOf, linesOf, textOfLine, type Line } from "./describe-acts.ts";

@@ -1,6 +1,6 @@
 import { isEvent, eventField } from "../../runs/events.ts";
 import { VERIFIER } from "../../runs/plans/machine-names.ts";
-import { isRoutineMessage } from "../wording/message-name.ts";
+import { isRoutineMessage } from "../facts/traffic.ts";
 import type { Act } from "./acts.ts";
 import { leadingTo } from "./causal-order.ts";
 import { sameMoment, type Conduct, type Contrast } from "./contrast.ts";

@@ -1,7 +1,8 @@
+import { word } from "../../explain/story/words/word.ts";
 import type { Drain } from "../../host/drain.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import { storyOfRun, toldRunOf } from "../../explain/story/story-of-run.ts";
-import { tellProtection } from "../../explain/story/tell.ts";
+import { tellProtection } from "../../explain/story/tell-protection.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { runPlan, topologyOf } from "../../scenarios/definition/run-plan.ts";
@@ -52,7 +53,7 @@ export async function judgeAttempt(attempt: Attempt, drain: Drain): Promise<Ruli
   if (harm !== undefined) {
     const story = await storyOfRun(traced, harm.evidence.finding, { drain, searchEvents: 0 });
     const time = story?.steps.findLast((step) => step.time < end)?.time;
-    const why = story?.explained === true ? [{ message: story.why }] : [];
+    const why = story?.explained === true ? [{ message: word(story.why) }] : [];
     const excess = excessFacts(report, harm.since);
     const promise = { message: checkedMessage(harm.allowed ? "challenge-allowed" : "challenge-broken") };
     const facts = [{ ...harmFact(harm, report), time }, ...why, ...(excess.length > 0 ? excess : [promise])];
@@ -63,7 +64,7 @@ export async function judgeAttempt(attempt: Attempt, drain: Drain): Promise<Ruli
   const story = report.data.harms.length === 0 ? await tellProtection(toldRunOf(traced, { drain })) : undefined;
   const protection =
     story !== undefined && PROTECTIONS[challenge].test(story.title.id) && story.steps.every(({ time }) => time < end)
-      ? [{ message: story.why, time: story.steps.at(-1)?.time }]
+      ? [{ message: word(story.why), time: story.steps.at(-1)?.time }]
       : [];
   return ruling(false, [...missFacts(challenge, report, tenures, start), ...protection]);
 }

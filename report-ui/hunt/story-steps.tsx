@@ -1,5 +1,7 @@
 import { useState } from "preact/hooks";
-import { legendOf, notesOf, plainMessage } from "../../explain/story/describe-story.ts";
+import { legendOf } from "../../explain/story/words/legend.ts";
+import { notesOf } from "../../explain/story/words/notes.ts";
+import { plainMessage } from "../../explain/story/words/plain-names.ts";
 import type { StepCause, Story } from "../../explain/story/story.ts";
 import type { Message } from "../../host/text/message.ts";
 import { formatMoment } from "../../messages/format.ts";

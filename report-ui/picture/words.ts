@@ -21,7 +21,8 @@ import type {
 import { rankEpoch } from "../../explain/facts/leaders.ts";
 import { isWrite, resultOf } from "../../explain/picture/write-index.ts";
 import type { PlainName } from "../../explain/story/story.ts";
-import { isService, messageName } from "../../explain/wording/message-name.ts";
+import { isService } from "../../explain/facts/traffic.ts";
+import { messageName } from "../../explain/wording/message-name.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { shownOperation } from "../../explain/contents/shown-operations.ts";
 

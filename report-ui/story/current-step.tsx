@@ -1,5 +1,5 @@
 import { useState } from "preact/hooks";
-import { plainMessage } from "../../explain/story/describe-story.ts";
+import { plainMessage } from "../../explain/story/words/plain-names.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import type { TraceRecord } from "../../sim/trace.ts";

@@ -1,8 +1,8 @@
+import { word } from "../../explain/story/words/word.ts";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { designName, modeName } from "../../messages/design-names.ts";
 import { StoryFilm } from "../../explain/picture/story-film.ts";
-import { plainMessage } from "../../explain/story/describe-story.ts";
 import { HAZARD_TOPIC } from "../../explain/story/topic.ts";
 import { focusIn, focusOf } from "../../explain/picture/story-focus.ts";
 import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
@@ -115,7 +115,7 @@ function StorySide({ film, topology, name }: Omit<SideProps, "part">) {
   return (
     <div>
       <h3>{name}</h3>
-      <p>{page.words(plainMessage(story, story.why))}</p>
+      <p>{page.words(word(story.why, story))}</p>
       <Picture
         {...{ film, topology, language, words, marks }}
         moment={step?.record ?? 0}

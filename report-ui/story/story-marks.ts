@@ -1,4 +1,4 @@
-import { plainMessage } from "../../explain/story/describe-story.ts";
+import { plainMessage } from "../../explain/story/words/plain-names.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { nestedIn, render, type Language } from "../../messages/render.ts";
 import { shownValues } from "../../messages/shown-values.ts";

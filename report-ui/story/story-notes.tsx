@@ -1,4 +1,5 @@
-import { notesOf, plainMessage } from "../../explain/story/describe-story.ts";
+import { word } from "../../explain/story/words/word.ts";
+import { notesOf } from "../../explain/story/words/notes.ts";
 import { hazardOf } from "../../explain/story/topic.ts";
 import { testedLines } from "../../explain/describe-tested.ts";
 import { isEvent } from "../../runs/events.ts";
@@ -34,10 +35,10 @@ export function StoryNotes({
         <>
           <h2>{page.say(story.safe ? "story-why-safe" : story.explained ? "told-why" : "told-seen")}</h2>
           <p class="story-why">
-            {page.words(plainMessage(story, story.why))}{" "}
+            {page.words(word(story.why, story))}{" "}
             {claim !== undefined && <a href={claimAddress(claim)}>{page.say("told-claim", { claim })}</a>}
           </p>
-          {story.facts && <p>{story.facts.map((fact) => page.words(plainMessage(story, fact))).join(" ")}</p>}
+          {story.facts && <p>{story.facts.map((fact) => page.words(word(fact, story))).join(" ")}</p>}
           {notesOf(story, true).map((note, place) => (
             <p key={place} class="story-note">
               {page.words(note)}

@@ -1,6 +1,7 @@
 import { computed, effect, untracked, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
-import { legendOf, plainMessage } from "../../explain/story/describe-story.ts";
+import { legendOf } from "../../explain/story/words/legend.ts";
+import { plainMessage } from "../../explain/story/words/plain-names.ts";
 import { familyOf } from "../../topologies/definition/family.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { Film } from "../../explain/picture/film.ts";

@@ -1,5 +1,5 @@
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
-import { legendOf } from "../../explain/story/describe-story.ts";
+import { legendOf } from "../../explain/story/words/legend.ts";
 import { render } from "../../messages/render.ts";
 import type { RunView } from "../run/run-view.ts";
 import { Inspector } from "./inspector/inspector.tsx";

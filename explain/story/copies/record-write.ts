@@ -10,7 +10,7 @@ import type { Message } from "../../../host/text/message.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { endOf, storyMessage } from "../clues.ts";
 import { exchangeBehind, type Exchange } from "../../facts/exchanges.ts";
-import { isService } from "../../wording/message-name.ts";
+import { isService } from "../../facts/traffic.ts";
 import type { Story, StoryStep } from "../story.ts";
 
 /** The copies of a write, with the stores of its group and the links that were cut. */

@@ -1,4 +1,5 @@
-import { nameMessageOf, withoutServices } from "../../wording/message-name.ts";
+import { nameMessageOf } from "../../wording/message-name.ts";
+import { withoutServices } from "../../facts/traffic.ts";
 import { describeEventOn, readsTheSame } from "../clues.ts";
 import { heldBefore } from "../describe-arrival.ts";
 import { sendingOf } from "../../facts/exchanges.ts";

@@ -3,7 +3,7 @@ import type { CauseKind } from "../../../scenarios/remedies.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { resumesOldEpoch } from "../../facts/leaders.ts";
 import { findReplacement, findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
-import { isService } from "../../wording/message-name.ts";
+import { isService } from "../../facts/traffic.ts";
 import type { StoryCause } from "../story.ts";
 import { isHeld, isLacked, listHoldings, type Holding, type Holdings, type Miss } from "./holdings.ts";
 

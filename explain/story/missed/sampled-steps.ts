@@ -8,7 +8,7 @@ import { clueAt, eventAt, stepAt, storyMessage, Weight, type Clue } from "../clu
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { resumesEpoch } from "../../facts/leaders.ts";
 import { findStoppedMessages, stoppedClue } from "../steps/stopped-messages.ts";
-import { isService } from "../../wording/message-name.ts";
+import { isService } from "../../facts/traffic.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";

@@ -13,7 +13,7 @@ import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./req
 import type { Message } from "../../../host/text/message.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/copy-record.ts";
 import { hasUnknownCopies, recordWrite, type CopyScope, type RecordedWrite } from "../copies/record-write.ts";
-import { withoutServices } from "../../wording/message-name.ts";
+import { withoutServices } from "../../facts/traffic.ts";
 
 /** Follows an acknowledged write through what could have lost it, to a read that returned it. */
 

@@ -2,7 +2,7 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { rankFirst, Weight, type Clue, type Trail } from "../clues.ts";
+import { rankFirst, reportedBy, Weight, type Clue, type Trail } from "../clues.ts";
 import { explainFiles } from "../files/explain-files.ts";
 import { describeStruckProgram, neededFaults, showOnly, type StoryFaults } from "../reruns/needed-faults.ts";
 import { operatorClues } from "../steps/follow-roles.ts";
@@ -34,7 +34,7 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
   const at = account?.clues.find(({ wrong }) => wrong)?.record;
   if (account === undefined || at === undefined) return undefined;
   const missed = account.unexplainedLoss;
-  const witness = run.trace.records[Number(found.seen?.params["witnessRecord"])];
+  const witness = found.missed?.witness;
   const examined = missed && (await explainFiles(run, { finding, at, missed, witness }));
   // Unless an experiment has proved it, the state of one node's file neither explains nor excuses a cluster's loss.
   const files = examined?.why === undefined ? undefined : examined;
@@ -80,12 +80,11 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
     keys: found.keys ?? [],
     turns: account.clues.flatMap(({ act }) => act?.event ?? []),
   };
-  const sources = { ...run, fields: [], reported: finding.message };
-  const story = compose(sources, trail, MAX_CLUSTER_STEPS, (chosen) =>
+  const story = compose(run, { ...trail, seen: trail.seen ?? reportedBy(finding) }, MAX_CLUSTER_STEPS, (chosen) =>
     listFurther(run, { keys: [], spaces: [] }, faults, chosen, "faults"),
   );
 
-  return { ...story, steps: markOverlaps(sources, story.steps), faults: faults.summary, isOfCluster: true };
+  return { ...story, steps: markOverlaps(run, story.steps), faults: faults.summary, isOfCluster: true };
 }
 
 /** The step of a read shows its sum, but not which sums were allowed. */

@@ -18,7 +18,8 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { accessesOf } from "../../../runs/plans/operation-table.ts";
 import { nameMessageOf } from "../../wording/message-name.ts";
 import { shortenHttp } from "../../wording/shorten-http.ts";
-import { classifyArrival, quote } from "../describe-arrival.ts";
+import { classifyArrival } from "../arrival.ts";
+import { quote } from "../words/content.ts";
 
 const MAX_AWAITED = 4;
 

@@ -10,7 +10,7 @@ import type { Moment } from "../../facts/cause-chain.ts";
 import { is, recordsIn } from "../../facts/events.ts";
 import type { FieldChange } from "../../facts/field-history.ts";
 import { isDown } from "../../facts/outages.ts";
-import { withoutServices } from "../../wording/message-name.ts";
+import { withoutServices } from "../../facts/traffic.ts";
 import type { ToldRun } from "../told-run.ts";
 
 /** Finds the fields that a finding has compared, and describes the steps that changed them. */

@@ -4,9 +4,10 @@ import { arrivalBehind, chainBehind, type Moment } from "../../facts/cause-chain
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { exchangeBehind, requestOf, sendingOf, type Exchange } from "../../facts/exchanges.ts";
 import { isTakeover } from "../../facts/leaders.ts";
-import { isKeepAlive, isService } from "../../wording/message-name.ts";
+import { isKeepAlive, isService } from "../../facts/traffic.ts";
 import { Weight, type Clue } from "../clues.ts";
-import { classifyArrival, describeArrival, describeState } from "../describe-arrival.ts";
+import { classifyArrival, receivedWithState } from "../arrival.ts";
+import type { Received } from "../fact.ts";
 import type { StepCause, StoryStep } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
 import { isRead } from "../../contents/shown-operations.ts";
@@ -41,18 +42,22 @@ export function listCauses(run: Run, clue: Clue, told: readonly StoryStep[], tur
     return {
       record: arrival.index,
       sent: sendingOf(run, arrival).index,
-      message: describeArrival(run, arrival, former, arrival === arrivals.at(-1) ? cut : undefined),
+      fact: receivedWithState(run, arrival, former, arrival === arrivals.at(-1) ? cut : undefined),
       ...(isDecisive && { isDecisive }),
     };
   });
   // The step itself says what its client asked for.
-  const isBare = causes.length === 1 && causes[0]?.message.id === "story-cause-got";
+  const isBare = causes.length === 1 && causes.every(({ fact }) => !addsToMessage(fact));
   if (isBare && arrivals[0]?.data.from === clue.record.host && is(clue.record, ...ENDS)) return [];
   // Two steps may tell of the same act.
   const isTold = told.some(
     ({ time, causes: [known] = [] }) => time === clue.record.time && known?.record === causes[0]?.record,
   );
   return isTold ? [] : causes;
+}
+
+function addsToMessage({ state = {}, lengthAtCut, decision }: Received): boolean {
+  return [...Object.values(state), lengthAtCut, decision].some((part) => part !== undefined);
 }
 
 /**
@@ -63,7 +68,7 @@ function findDecisive(run: Run, { record, act }: Clue, isTurn: boolean): StoryRe
   const exchange = act === undefined && is(record, ...ENDS) ? exchangeBehind(run, record) : undefined;
   const trigger = arrivalBehind(run.trace, act ?? exchange?.reply ?? record);
   if (trigger === undefined) return [];
-  if (!isTurn) return classifyArrival(run, trigger) === "none" ? [] : [trigger];
+  if (!isTurn) return classifyArrival(run, trigger) === undefined ? [] : [trigger];
   return [trigger, requestBehind(run, trigger) ?? []].flat();
 }
 
@@ -93,7 +98,7 @@ function arrivalsBehindAct(run: Run, act: Moment): StoryRecord[] {
 function arrivalsBehindReply(run: Run, { arrival: request, reply }: Exchange): StoryRecord[] {
   // The verifier reads long after the faults, when the messages of a leader are routine again.
   if (request.data.from === VERIFIER && run.trace.records.some(isTakeover))
-    return describeState(run, request).length > 0 ? [request] : [];
+    return addsToMessage(receivedWithState(run, request)) ? [request] : [];
   const isOfPeer = (each: StoryRecord): boolean =>
     each.host === reply.host && isTelling(run, each) && !run.machines.clients.includes(String(each.data.from));
   const trigger = arrivalBehind(run.trace, reply);

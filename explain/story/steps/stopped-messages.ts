@@ -2,7 +2,7 @@
 
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { shownValue } from "../../contents/stored-pairs.ts";
-import { isRoutineMessage } from "../../wording/message-name.ts";
+import { isRoutineMessage } from "../../facts/traffic.ts";
 import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
 import { hasPayload, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import type { ToldRun } from "../told-run.ts";

@@ -2,7 +2,7 @@ import type { Message } from "../../../host/text/message.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { describeClientProblem } from "../answering-node.ts";
+import { findClientProblem } from "../answering-node.ts";
 import { clueAt, endOf, eventAt, storyMessage, type Clue } from "../clues.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { ancestorsOf, replicaOf, type Holding, type Lineage, type Version } from "../../facts/lineage.ts";
@@ -42,7 +42,7 @@ export function operationClue(run: ToldRun, operation: RecordedOperation, weight
   if (end !== undefined && end.time > until) return clueAt(call, weight);
   // For an unknown outcome, show the call, because the record of the error does not have the written value.
   if (outcome === "info" && call !== undefined && error !== undefined) {
-    const [event, problem] = [eventAt(call), describeClientProblem(run, end)];
+    const [event, problem] = [eventAt(call), findClientProblem(run, end)];
     const message = problem
       ? storyMessage("unsure-why", {}, { event, problem })
       : storyMessage("unsure", { code: error }, { event });

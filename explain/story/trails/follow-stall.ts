@@ -1,7 +1,8 @@
 import type { Message } from "../../../host/text/message.ts";
 import { isOfEngine } from "../../../engine/base/events.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { isRoutineMessage, nameMessageOf, withoutServices } from "../../wording/message-name.ts";
+import { isRoutineMessage, withoutServices } from "../../facts/traffic.ts";
+import { nameMessageOf } from "../../wording/message-name.ts";
 import { clueAt, eventAt, listOf, readsTheSame, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { beginsWith, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";

@@ -3,7 +3,7 @@ import { findCell } from "../../../cli/replay/cell-run.ts";
 import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
-import { tellProtection } from "../../../explain/story/tell.ts";
+import { tellProtection } from "../../../explain/story/tell-protection.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";

@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from "vitest";
-import { notesOf } from "../../../explain/story/describe-story.ts";
+import { notesOf } from "../../../explain/story/words/notes.ts";
 import { storyJson } from "../../../explain/story/story-json.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { type Language, render, say } from "../../../messages/render.ts";

@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { legendOf, notesOf, plainMessage } from "../../../explain/story/describe-story.ts";
+import { legendOf } from "../../../explain/story/words/legend.ts";
+import { notesOf } from "../../../explain/story/words/notes.ts";
+import { plainMessage } from "../../../explain/story/words/plain-names.ts";
 import { render, say } from "../../../messages/render.ts";
 import { InsidesRecorder } from "../../../explain/facts/insides-recorder.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";

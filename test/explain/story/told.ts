@@ -1,9 +1,9 @@
+import { word } from "../../../explain/story/words/word.ts";
 import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { Message } from "../../../host/text/message.ts";
-import { plainMessage } from "../../../explain/story/describe-story.ts";
-import { english, isMessageId } from "../../../messages/english.ts";
-import { languages, nestedIn, render } from "../../../messages/render.ts";
+import { evidenceOf, listParts, type Fact } from "../../../explain/story/fact.ts";
+import { languages, render } from "../../../messages/render.ts";
 import { MAX_CLUSTER_STEPS, MAX_LIFELINE_STEPS, MAX_STEPS, type Story } from "../../../explain/story/story.ts";
 import { storyOfRun, type TracedRun } from "../../../explain/story/story-of-run.ts";
 import { findingNamed, harmShownBy, withEvidence } from "../../../explain/story/topic.ts";
@@ -73,14 +73,7 @@ export async function traceRun(plan: Plan, kind?: string | null, topology = topo
   return { topology, plan, report, trace, finding, read, write, events, hasTopic };
 }
 
-async function tell(run: Run) {
-  const found = await tellInPart(run);
-  expect(found.story?.omitted ?? []).toEqual([]);
-  return found;
-}
-
-/** Like {@link tell}, but the story may leave out what its run does not prove. */
-export async function tellInPart(run: Run) {
+export async function tell(run: Run) {
   const runner = { drain: new NodeDrain(), searchEvents: 0 };
   const story = run.hasTopic ? await storyOfRun(run, run.finding, runner) : undefined;
   if (story !== undefined) await expectTrueTo(story, run);
@@ -91,30 +84,18 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
   const chosen = story.steps.filter(({ added }) => added === undefined);
   const most = story.copies ? MAX_LIFELINE_STEPS : MAX_STEPS;
   expect(chosen.length).toBeLessThanOrEqual(story.isOfCluster ? MAX_CLUSTER_STEPS : most);
-  // A quotation of a program may be long, so only the sentences about copies have a limit.
-  if (story.why.id === "story-why-held")
-    expect(render(story.why).split(" ").length, render(story.why)).toBeLessThanOrEqual(65);
   expect(await untruths(story, traced)).toEqual([]);
-  const steps = story.steps.map((step) => ({ ...step, message: plainMessage(story, step.message) }));
-  const plain = { ...story, steps, why: plainMessage(story, story.why) };
   for (const language of languages)
-    expect(textOf(withoutData(story), language) + textOf(withoutData(plain), language)).not.toMatch(
-      /\{\w+(:\w+)?\}|undefined|NaN|story-/,
-    );
+    for (const message of [...listMessages(story), ...listMessages(story, story)])
+      expect(render(withoutData(message), language)).not.toMatch(/\{\w+(:\w+)?\}|undefined|NaN|story-/);
+  const facts = [...story.steps.map(({ fact }) => fact), story.why, ...(story.facts ?? [])];
+  expect(facts.flatMap(evidenceOf).filter((index) => traced.trace.records[index] === undefined)).toEqual([]);
 }
 
-/** Blanks the names and fields that causes and added steps quote, because data such as `{epoch:1}` looks like a placeholder. */
-function withoutData(story: Story): Story {
-  const blank = ({ id, params }: Message): Message => {
-    const quoted = Object.keys(params).filter((name) => /(^|\.)(fields|name\.name)$/.test(name));
-    return { id, params: { ...params, ...Object.fromEntries(quoted.map((name) => [name, ""])) } };
-  };
-  const steps = story.steps.map(({ causes = [], ...step }) => ({
-    ...step,
-    message: step.added === undefined && !story.isOfCluster ? step.message : blank(step.message),
-    causes: causes.map((cause) => ({ ...cause, message: blank(cause.message) })),
-  }));
-  return { ...story, steps };
+/** Blanks the fields that a sentence quotes, because data such as `{epoch:1}` looks like a placeholder. */
+function withoutData({ id, params }: Message): Message {
+  const quoted = Object.keys(params).filter((name) => /(^|\.)fields$/.test(name));
+  return { id, params: { ...params, ...Object.fromEntries(quoted.map((name) => [name, ""])) } };
 }
 
 interface Search {
@@ -140,32 +121,20 @@ export async function expectTrueStory(scenario: string, topology: string, seeds:
   const { found } = await huntInDesign(hunted, new NodeDrain());
   expect(found, `${topology} was not caught in ${seeds} seeds of ${scenario}`).toBeDefined();
   const plan = drawPlan(fitToDesign(scenarios.get(scenario), hunted.topology), topology, found.seed);
-  const { story } = await tellInPart(await traceRun(plan));
-  expect(story.omitted.filter((id) => /^story-(role|fault)-/.test(id))).toEqual([]);
+  const { story } = await tell(await traceRun(plan));
   expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
 }
 
-/** Lists a message and all that are nested in it. */
-export function listParts(message: Message): Message[] {
-  const nested = isMessageId(message.id) ? [...english[message.id].matchAll(/\{(\w+):nested\}/g)] : [];
-  return [message, ...nested.flatMap(([, name]) => listParts(nestedIn(message.params, name)))];
+/** Lists all facts of a story, also those within others. */
+export function listFacts({ steps, why, facts = [] }: Story): Fact[] {
+  const ofSteps = steps.flatMap(({ fact, causes = [] }) => [fact, ...causes.map((cause) => cause.fact)]);
+  return [...ofSteps, ...facts, why].flatMap(listParts);
 }
 
-/** Lists the ids of all messages of a story, also of the nested ones. */
-export function listIds(story: Story): string[] {
-  return listMessages(story)
-    .flatMap(listParts)
-    .map(({ id }) => id);
-}
-
-function listMessages({ title, steps, why, remedy, facts = [] }: Story): Message[] {
-  return [
-    title,
-    ...steps.flatMap(({ message, causes = [] }) => [message, ...causes.map((cause) => cause.message)]),
-    ...facts,
-    why,
-    ...(remedy ? [remedy.message, remedy.result] : []),
-  ];
+function listMessages({ title, steps, why, remedy, facts = [] }: Story, naming?: Story): Message[] {
+  const ofSteps = steps.flatMap(({ fact, causes = [] }) => [fact, ...causes.map((cause) => cause.fact)]);
+  const sentences = [...ofSteps, ...facts, why].map((fact) => word(fact, naming));
+  return [title, ...sentences, ...(remedy ? [remedy.message, remedy.result] : [])];
 }
 
 export function textOf(story: Story, language = "en"): string {

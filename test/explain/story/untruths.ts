@@ -1,3 +1,4 @@
+import { word } from "../../../explain/story/words/word.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { nestedIn, render } from "../../../messages/render.ts";
 import type { Story } from "../../../explain/story/story.ts";
@@ -36,8 +37,8 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
   const machines = [...lanesOf(run.topology, run.plan), ...clientsOf(run.plan)];
   const wrong: string[] = [];
   const check = (isTrue: boolean, what: string): void => void (isTrue || wrong.push(what));
-  const why = render(story.why);
-  const texts = story.steps.map(({ message }) => render(message));
+  const why = render(word(story.why));
+  const texts = story.steps.map(({ fact }) => render(word(fact)));
   // Machines may be called after their roles, and "an operator" or "is now primary" names none of them.
   const ROLES = /\b(?:an?|the|is|now|as) (?:operator|primary)(?![\w-])/gi;
   for (const word of [...texts, why]
@@ -86,8 +87,8 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
           [other, others],
         ])
       check(has === "nothing" || storesOf(node, differing).some(({ data }) => shows(data["value"], has)), text);
-    if (story.steps[at].message.id !== "story-changes") return;
-    const { params } = nestedIn(story.steps[at].message.params, "replica");
+    if (word(story.steps[at].fact).id !== "story-changes") return;
+    const { params } = nestedIn(word(story.steps[at].fact).params, "replica");
     const group = params["replica"] === "story-host-in-group" ? String(params["group"]) : undefined;
     for (const [, name, after] of text.matchAll(
       /\b(term|commit|applied|epoch|flushed|vote) (?:\S+ →|=) ([\w-]+)(?=,|$)/g,
@@ -98,13 +99,14 @@ export async function untruths(story: Story, run: TracedRun): Promise<string[]> 
           group,
           name,
           after,
-          event: Number(story.steps[at].message.params["replica.kernelEvent"]),
+          event: Number(word(story.steps[at].fact).params["replica.kernelEvent"]),
           text,
         });
   });
   // A node that is said to have applied a value must have stored it.
-  const { key, value } = (story.why.id === "story-why-clock-stopped" ? nestedIn(story.why.params, "why") : story.why)
-    .params;
+  const { key, value } = (
+    story.why.id === "story-why-clock-stopped" ? nestedIn(story.why.params, "why") : word(story.why)
+  ).params;
   if (story.cause?.kind === "read-without" && pattern`^${VALUE}$`.test(String(value)) && value !== "nothing") {
     const until = story.steps.find((step) => step.wrong).time;
     for (const holder of APPLIED.exec(why)?.[1].split(", ") ?? [])

@@ -52,7 +52,6 @@ export async function transcribe(file: string, design?: Topology): Promise<strin
   expect(shown.sequence.rows.length).toBeLessThanOrEqual(40);
   printEvents(out, shown);
   printStory(out, story, { rows: rowsOfStory(shown) });
-  if (story.omitted.length > 0) out.write(`\nLeft out for lack of proof: ${story.omitted.join(", ")}\n`);
   const plain = [replayPlainly(traced, story, finding, "en"), replayPlainly(traced, story, finding, "zh-CN")];
   for (const replay of plain) expect(replay.trimEnd().split("\n").length, replay).toBeLessThanOrEqual(40);
   return `${out.text}\n${plain[1].split("\n\n").slice(1, -1).join("\n\n")}\n`;

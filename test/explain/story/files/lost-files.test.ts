@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
-import { notesOf } from "../../../../explain/story/describe-story.ts";
+import { notesOf } from "../../../../explain/story/words/notes.ts";
 import { storyOfRun, toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { describeExt4, tryExt4 } from "../../../../explain/story/reruns/try-remedy.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";

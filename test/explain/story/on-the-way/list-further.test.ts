@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from "vitest";
-import { notesOf } from "../../../../explain/story/describe-story.ts";
+import { notesOf } from "../../../../explain/story/words/notes.ts";
 import type { Story } from "../../../../explain/story/story.ts";
 import { OpenFlag } from "../../../../host/file-system.ts";
 import { MILLISECOND } from "../../../../host/time.ts";

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { notesOf } from "../../../../explain/story/describe-story.ts";
+import { notesOf } from "../../../../explain/story/words/notes.ts";
 import { storyOfRun } from "../../../../explain/story/story-of-run.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import type { Evidence } from "../../../../runs/judge/evidence.ts";

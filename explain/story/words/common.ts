@@ -1,0 +1,47 @@
+/** Words the facts that all stories share. */
+import { checkedMessage, isMessageId } from "../../../messages/english.ts";
+import { printable } from "../../../messages/printable.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { messageOf } from "../../wording/record-message.ts";
+import type { CommonFact, EventFact, Received } from "../fact.ts";
+import { wordContent, wordFields } from "./content.ts";
+import { phrase, type Part, type Wordings } from "./phrase.ts";
+
+export const COMMON_WORDINGS: Wordings<CommonFact> = {
+  event: wordEvent,
+  change: (fact) => {
+    if (fact.of !== "write") return phrase(fact.of === "other" ? "cluster-change" : `cluster-${fact.of}`, fact);
+    return phrase(fact.value === NOTHING ? "deletion" : "assignment", fact);
+  },
+  content: (fact) => wordContent(fact),
+  received: wordReceived,
+  reply: ({ exchange, asked }) =>
+    checkedMessage(asked === undefined ? "answer-reply" : "answer-reply-relayed", { exchange, asked: asked ?? "" }),
+  "client-problem": ({ problem, text }) => checkedMessage(`answer-${problem}`, { text: printable(text) }),
+  // As a part of the story's sentence, a checker's sentence gives its times in the same way.
+  reported: ({ message }) => (isMessageId(message.id) ? phrase("reported", { reported: message }) : message),
+  answer: (fact) => phrase("answer", { ...fact, event: messageOf(fact.data) }),
+  "own-files": ({ hazard }) => phrase(`own-files-${hazard}`),
+};
+
+function wordEvent({ hosts: host, data }: EventFact): Part {
+  const isOfSeveral = host.length > 1 && data.kind === "host-lost-power";
+  const event = isOfSeveral ? checkedMessage("event-hosts-lost-power", {}) : messageOf(data);
+  // The text of a shard event already names the group.
+  const group = data.kind.startsWith("shard-") ? undefined : data.group;
+  return phrase(group === undefined ? "event" : "event-in-group", { host, group, event });
+}
+
+function wordReceived(fact: Received): Part {
+  const { host, from, content, manner, age, state = {}, lengthAtCut: length, decision } = fact;
+  const message = wordContent(content, from);
+  let got: Part = phrase("cause-got", { host, message, manner: manner && phrase(`cause-${manner}`, { age }) });
+  const { reported, values, log } = state;
+  const parts = [
+    ...[wordFields([reported, values])].filter((part) => part !== undefined),
+    ...(log === undefined ? [] : [phrase(log.last === undefined ? "cause-log" : "cause-log-end", log)]),
+  ];
+  if (parts.length > 0) got = phrase("cause-with-state", { host, got, state: parts });
+  if (length !== undefined) return phrase("cause-with-cut", { host, got, length });
+  return decision === undefined ? got : phrase("cause-with-decision", { got, decision });
+}

@@ -1,0 +1,61 @@
+/** Words what a message or a file contains: its type and the changes that it carries, and then its other fields. */
+import { fieldsOf } from "../../../host/message-name.ts";
+import { contentText } from "../../contents/content-text.ts";
+import { isContentBytes, isContentOmission, type ContentValue } from "../../contents/contents.ts";
+import { shorten } from "../../contents/limits.ts";
+import { isUntyped, nameMessageOf } from "../../wording/message-name.ts";
+import type { Content } from "../fact.ts";
+import { phrase, type Part } from "./phrase.ts";
+
+/** A longer list keeps only its ends. The row of the message in the timeline has all of it. */
+const MAX_ITEMS = 4;
+
+/** @param from the sender, which is named before the further fields */
+export function wordContent({ data, carries, body }: Content, from?: string): Part {
+  const changes = carries.length > MAX_ITEMS ? phrase("content-changes", { count: carries.length }) : carries;
+  const name = data === undefined || (isUntyped(data) && carries.length > 0) ? undefined : nameMessageOf(data);
+  const known = [data?.aboutType, data?.aboutKey, data?.detail, ...carries.flatMap(({ key, value }) => [key, value])];
+  const details = wordFields([body], known);
+  if (name === undefined && carries.length === 0) return details;
+  // A request of a client already names its key.
+  const type =
+    name && data?.aboutKey !== undefined && data.outcome === undefined
+      ? nameMessageOf({ ...data, name: data.aboutType })
+      : name;
+  const what =
+    carries.length === 0 ? name : name === undefined ? changes : phrase("content-with", { name: type, changes });
+  const sent = from === undefined ? what : phrase("content-from", { what, from });
+  return details === undefined ? sent : phrase("content-details", { what: sent, details });
+}
+
+/**
+ * Words the fields of some values as "term 8, last 5". Returns undefined if they have none.
+ *
+ * @param known what the sentence says already. Fields with only that are left out.
+ */
+export function wordFields(values: readonly (ContentValue | undefined)[], known: readonly unknown[] = []): Part {
+  const texts = values.flatMap((value) => (value === undefined ? [] : listFields(value, known)));
+  return texts.length === 0 ? undefined : phrase("content-fields", { fields: [...new Set(texts)].join(", ") });
+}
+
+function listFields(value: ContentValue, known: readonly unknown[]): string[] {
+  const isMap = !isContentBytes(value) && !isContentOmission(value);
+  const fields = Object.entries(isMap ? fieldsOf(value) : {}) as [string, ContentValue][];
+  if (fields.length === 0) return isKnown(value, known) ? [] : [quote(value)];
+  return fields.flatMap(([name, field]) => {
+    if (isKnown(field, known)) return [];
+    // The other fields of an entry that carries a change, such as its version, belong to that change.
+    const [only, ...more] = [field].flat();
+    const isEntry = more.length === 0 && Object.values(fieldsOf(only)).some((each) => isKnown(each, known));
+    return isEntry ? listFields(only as ContentValue, known) : `${contentText(name)} ${quote(field)}`;
+  });
+}
+
+function isKnown(value: unknown, known: readonly unknown[]): boolean {
+  return typeof value === "string" && known.includes(value);
+}
+
+/** A protocol such as that of Redis ends each word with a line break, whose escapes would hide the words. */
+export function quote(value: ContentValue): string {
+  return contentText(shorten(value, MAX_ITEMS)).replaceAll(String.raw`\r\n`, " ");
+}

@@ -1,0 +1,51 @@
+/** Puts a story's plain names, as in "Alice writes x = 1", in the place of the names of its run. */
+import type { Message } from "../../../host/text/message.ts";
+import { isMessageId } from "../../../messages/english.ts";
+import { rankEpoch } from "../../facts/leaders.ts";
+import type { Story } from "../story.ts";
+
+export type Naming = Partial<Pick<Story, "names" | "epochs" | "finding" | "explained">>;
+
+/** The parameters that can name a client. Elsewhere, "writer-1" is the first value of the client "writer". */
+const OF_CLIENTS = /(^|\.)(host|client|from|to|peer|\w+Name)$/;
+export const OF_EPOCHS = /(^|\.)epoch$/;
+/** The parameters that contain prose, quotations or fixed words. A word such as "a" in them must not be renamed as a key. */
+const OF_PROSE =
+  /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|assertion|statement|details|place|task|line|panic|frames|exchange|returned|path|former)$/;
+
+/** Returns what a story calls a machine. */
+export function plainHost({ names = [] }: Naming, host: string): string {
+  return names.find(({ of, real }) => of === "client" && real === host)?.plain ?? host;
+}
+
+/** Returns what a story calls a key or a value. */
+export function plainName({ names = [] }: Naming, name: string): string {
+  return names.find(({ of, real }) => of !== "client" && real === name)?.plain ?? name;
+}
+
+/** Renames the keys and values in text that a design or a checker has put together. */
+export function plainQuotation(naming: Naming, text: string): string {
+  return renameWords(text, (each) => plainName(naming, each));
+}
+
+function renameWords(text: string, rename: (name: string) => string): string {
+  return rename(text) === text ? text.replaceAll(/[^\s,="'()[\]{}:+]+/g, rename) : rename(text);
+}
+
+/**
+ * Renames the parameters of a message that is no fact, such as that of a trace event or of a checker. The reasons for a
+ * node's decision are kept only if a user's design recorded them, or if the story could not explain the broken promise.
+ */
+export function plainMessage(naming: Naming, { id, params }: Message): Message {
+  const { names, epochs, finding, explained } = naming;
+  if (names === undefined && epochs === undefined) return { id, params };
+  const plain = Object.entries(params).map(([param, value]) => {
+    if (typeof value === "number") return [param, OF_EPOCHS.test(param) ? rankEpoch(value, epochs) : value] as const;
+    if (OF_PROSE.test(param) || isMessageId(value)) return [param, value] as const;
+    const rename = OF_CLIENTS.test(param) ? plainHost : plainName;
+    return [param, renameWords(value, (each) => rename(naming, each))] as const;
+  });
+  const keepsReasons = params["decided"] === "decided-as-traced" || (finding !== undefined && explained === false);
+  const isCut = id === "decided-with-reasons" && !keepsReasons;
+  return { id: isCut ? String(params["decided"]) : id, params: Object.fromEntries(plain) };
+}
