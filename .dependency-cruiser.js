@@ -154,6 +154,17 @@ export default {
     ...orderParts("programs", PROGRAM_PARTS),
     ...platforms,
     {
+      name: "no-words-in-trails",
+      comment:
+        "a story's steps and cause are chosen from facts; only words/ and the files that finish a story word them",
+      severity: "error",
+      from: {
+        path: "^explain/story/",
+        pathNot: "^explain/story/(words/|(tell|tell-measure|tell-protection|story-of-run|story-json)\\.ts$)",
+      },
+      to: { path: "^(messages|explain/wording|explain/story/words)/" },
+    },
+    {
       name: "no-checks-in-protocol",
       comment:
         "protocol code must run without its checks; only the files that define a design or its operator name them",

@@ -6,7 +6,14 @@ import { SEVERITY_MARKS } from "../report/hazard-text.ts";
 import type { MessageId } from "../messages/english.ts";
 import { severityOfStory } from "../report/severity.ts";
 import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../explain/story/copies/record-write.ts";
-import { decisiveStep, timeInStory, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
+import {
+  decisiveStep,
+  lacksCause,
+  timeInStory,
+  type StepCause,
+  type Story,
+  type StoryStep,
+} from "../explain/story/story.ts";
 import { isSameFact, listParts } from "../explain/story/fact.ts";
 import { fitStory, selectAll, type Excerpt } from "./fit-story.ts";
 import { paintOfSeverity } from "./print-data.ts";
@@ -166,7 +173,7 @@ function textOf({ fact, wrong, protects }: StoryStep, story: Story, out: Termina
   return `${out.render(word(fact, story))}${mark === undefined ? "" : ` ${mark}`}`;
 }
 
-/** Returns the cause and the remedy. If the cause is unknown, it returns the observation. */
+/** Returns the cause and the remedy. If the cause is unknown, it returns the observation, and says so. */
 function conclusionOf(story: Story, out: Terminal): string[] {
   const { steps, why, explained, safe, remedy } = story;
   const labelled = (label: MessageId, text: string): string => out.say(label) + out.colon + text;
@@ -174,13 +181,17 @@ function conclusionOf(story: Story, out: Terminal): string[] {
   const isTold = steps.some(({ fact }) => listParts(fact).some((part) => isSameFact(part, why)));
   const seen = isTold ? [] : [labelled("story-seen", sentence)];
   const facts = (story.facts ?? []).map((fact) => out.render(word(fact, story)));
-  const cause = [...facts, ...(explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : seen)];
+  const none = lacksCause(story) ? [labelled("story-why", out.say("story-no-cause"))] : [];
+  const cause = [
+    ...facts,
+    ...(explained ? [labelled(safe ? "story-why-safe" : "story-why", sentence)] : [...seen, ...none]),
+  ];
   if (remedy === undefined) return cause;
   return [
     ...cause,
     labelled(
       "story-remedy",
-      `${out.render(remedy.message)}${out.language === "en" ? " " : ""}${out.render(remedy.result)}`,
+      `${out.render(remedy.message)}${out.language === "en" ? " " : ""}${out.render(word(remedy.result))}`,
     ),
   ];
 }

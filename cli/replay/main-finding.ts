@@ -1,4 +1,11 @@
-import { findAddedHarm, HAZARD_TOPIC, hazardOf, findingNamed, measureNamed } from "../../explain/story/topic.ts";
+import {
+  findAddedHarm,
+  HAZARD_TOPIC,
+  hazardOf,
+  findingNamed,
+  measureNamed,
+  nameOfFinding,
+} from "../../explain/story/topic.ts";
 import type { StoryTopic } from "../../explain/story/story-of-run.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { selectFinding, type Finding } from "../../runs/scenario.ts";
@@ -23,7 +30,7 @@ export function mainFinding(
     const saved = shows && findShown(findings, shows);
     return findingNamed(report, named) ?? saved ?? selectFinding(findings, expectation);
   }
-  const asked = findingNamed(report, kind) ?? findings.find((found) => nameOfFinding(found) === kind);
+  const asked = findingNamed(report, kind);
   if (asked !== undefined) return asked;
   const names = [
     ...findings.flatMap((found) => [found.kind, nameOfFinding(found)]),
@@ -49,17 +56,10 @@ export function chooseTopic(
   kind: string | undefined,
 ): { readonly topic: StoryTopic; readonly finding: Finding | undefined } {
   const name = kind ?? subject.named;
-  // A user's rule or invariant may have the name of a metric.
-  const measure = report.findings.some((found) => nameOfFinding(found) === name) ? undefined : measureNamed(name);
+  const measure = measureNamed(report, name);
   if (measure !== undefined) return { topic: measure, finding: undefined };
   const hazard = name === HAZARD_TOPIC ? hazardOf(subject.plan) : undefined;
   if (hazard !== undefined) return { topic: HAZARD_TOPIC, finding: findAddedHarm(report, hazard) };
   const finding = mainFinding(report, subject, kind);
   return { topic: finding, finding };
-}
-
-/** Returns the word by which `--finding` tells a finding from others: its kind, or the name of its invariant or rule. */
-export function nameOfFinding({ kind, message, rule }: Finding): string {
-  if (rule !== undefined) return rule.name;
-  return kind === "invariant-broken" ? String(message.params["invariant"] ?? kind) : kind;
 }

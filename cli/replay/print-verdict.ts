@@ -14,7 +14,8 @@ import type { Finding } from "../../runs/scenario.ts";
 import { printDataOfRun } from "../../terminal/print-data.ts";
 import { printLimits, printShortList, printTested, printTestedSummary } from "../../terminal/print-tested.ts";
 import { highlighted, printWrapped, type Terminal } from "../../terminal/terminal.ts";
-import { nameOfFinding } from "./main-finding.ts";
+import { nameOfFinding } from "../../explain/story/topic.ts";
+import { faultName } from "../../messages/render.ts";
 
 export interface VerdictView {
   /** The finding whose story was told. */
@@ -28,7 +29,7 @@ export interface VerdictView {
 
 /**
  * Prints what happened to the data of a run, whether the design allows that, how much was tested and what was not.
- * Without `verbose`, that takes at most five lines.
+ * Without `verbose`, that takes at most six lines.
  */
 export function printVerdict(out: Terminal, report: RunReport, view: VerdictView): void {
   const { finding, shows, verbose } = view;
@@ -39,6 +40,7 @@ export function printVerdict(out: Terminal, report: RunReport, view: VerdictView
   if (verbose) printTested(out, counts, "  ");
   // A gap says itself that nothing was tested, and may need several lines for its remedy.
   else if (gaps.length === 0) printTestedSummary(out, counts);
+  printWithheld(out, report);
   const others = findOtherKinds(verbose ? report.findings : withoutEchoes(report, finding), finding);
   if (verdict === "unknown") {
     const reasons = [...report.undecided, ...gaps.map(gapMessage)];
@@ -53,6 +55,13 @@ export function printVerdict(out: Terminal, report: RunReport, view: VerdictView
   // Nobody expects a single run to reach every goal.
   printLimits(out, describeLimitsOfRuns({ ...report.tested, goals: [] }, out.language));
   printLastLine(out, verdict, report);
+}
+
+/** The plan at the top of a replay lists all its faults, so a reader would assume that they were injected. */
+function printWithheld(out: Terminal, { faults }: RunReport): void {
+  const withheld = faults.filter(({ fate }) => fate === "withheld");
+  const names = new Set(withheld.map(({ planned }) => faultName(planned.fault.kind, out.language)));
+  printShortList(out, "summary-withheld", [...names], out.dim, { count: withheld.length, all: faults.length });
 }
 
 /** Says how much it means that a case has passed. */

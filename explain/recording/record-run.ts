@@ -152,7 +152,7 @@ async function run(plan: Plan, recorded: boolean, around: Surroundings): Promise
   const tell: Teller = (topic) => {
     const finding = chosenFinding(plan, report, topic);
     const traced = { topology, plan, report, trace, thrownAt: placeOfCrash?.(crashes, finding) };
-    return storyOfRun(traced, topic === HAZARD_TOPIC ? topic : (measureNamed(topic) ?? finding), {
+    return storyOfRun(traced, topic === HAZARD_TOPIC ? topic : (measureNamed(report, topic) ?? finding), {
       ...around.reruns,
       drain,
       onEvent: () => {

@@ -3,6 +3,7 @@
  * sentences. So order, lanes and pictures depend on a fact's kind and fields, and never on its wording.
  */
 import type { Message } from "../../host/text/message.ts";
+import type { Harm } from "../../runs/judge/data-outcome.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import type { StoryRecord } from "../facts/events.ts";
 import type { HeldState } from "../facts/held-data.ts";
@@ -65,7 +66,21 @@ export type Reply =
 export type OldAnswer = Readonly<{ host: string; key: string; shown: string }> &
   Readonly<{ kind: "seen-stale"; age: number } | { kind: "seen-older"; value: string }>;
 
+/** What came of running a plan on another design. */
+export type Rerun = Readonly<{
+  kind: "rerun";
+  topology: string;
+  /** With "allows" and "beyond", the run still has `harm`, and the design allows it or excuses it. */
+  outcome: "holds" | "cures" | "read-primary-cures" | "allows" | "beyond";
+  harm?: Harm;
+  /** The harm that has taken the place of the cured one. */
+  other?: Harm | undefined;
+  /** A design that holds only because it promises less. */
+  weaker?: Rerun | undefined;
+}>;
+
 export type CommonFact =
+  | Rerun
   | EventFact
   | Change
   | Content
@@ -79,6 +94,9 @@ export type CommonFact =
       | { kind: "clock-stops"; host: string }
       | { kind: "clock-goes-on"; host: string; lasted: number }
       | { kind: "why-clock-stopped"; why: Fact; host: string; lasted: number }
+      | { kind: "outage"; isOfReads: boolean; all: number; unanswered: number }
+      | { kind: "slowest"; lasted: number; others: number; reads: number }
+      | { kind: "whole-run"; all: number }
       | { kind: "own-files"; hazard: "manifest" | "compaction" }
     >;
 

@@ -28,7 +28,7 @@ import {
 } from "./topic.ts";
 import { tellMeasure } from "./tell-measure.ts";
 import { recurrenceIn } from "./reruns/needed-faults.ts";
-import { listDrawnSettings } from "./setting-notes.ts";
+import { listDrawnSettings } from "./drawn-settings.ts";
 import type { Story } from "./story.ts";
 import { tellFinding, tellIllustration } from "./tell.ts";
 import { nameOldManifest, tellProtection } from "./tell-protection.ts";

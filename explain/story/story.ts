@@ -6,7 +6,7 @@ import type { CopyRecord } from "../facts/copy-record.ts";
 import type { SharedEpoch } from "../facts/leaders.ts";
 import { formatTime } from "../../messages/format.ts";
 import type { SettingValue } from "../../topologies/definition/settings.ts";
-import type { Fact, Received } from "./fact.ts";
+import type { Fact, Received, Rerun } from "./fact.ts";
 import type { Interleaving } from "./statements/interleave.ts";
 import type { CauseKind } from "../../scenarios/remedies.ts";
 
@@ -82,8 +82,7 @@ export interface Remedy {
   /** A remedy is offered only if the same plan keeps that mode's promises, and no longer has the harm. */
   readonly holds: true;
   readonly cures: true;
-  /** States the outcome of the rerun. It may also name a mode that holds only because it promises less. */
-  readonly result: Message;
+  readonly result: Rerun;
 }
 
 /** What came of repeating on ext4 a plan in which files lost something on the strict POSIX disk. */
@@ -185,6 +184,11 @@ export interface StorySetting {
   readonly usual: SettingValue | null;
   /** Whether shrinking lost the finding with the usual value. False if that was not tried. */
   readonly needed: boolean;
+}
+
+/** Whether a story is about a finding or a harm whose cause it has not found. */
+export function lacksCause({ explained, finding, harm }: Story): boolean {
+  return !explained && (finding ?? harm) !== undefined;
 }
 
 /** Returns the step in which the harm shows or the data is protected, or else the last one. */

@@ -1,23 +1,21 @@
 /** Tells what a metric was in one run, and shows the outage or the wait behind it. */
 
 import { longestOutageOf } from "../../checkers/availability.ts";
-import type { Message } from "../../host/text/message.ts";
-import { SECOND } from "../../host/time.ts";
-import { formatFigure } from "../../messages/format-figure.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { traceOfCall } from "../../runs/judge/operation-trace.ts";
 import { isAnswered } from "../../runs/metrics/answers.ts";
-import { metricOf, ratios } from "../../runs/metrics/catalogue.ts";
-import { Distribution } from "../../runs/metrics/distribution.ts";
+import { metricOf } from "../../runs/metrics/catalogue.ts";
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 import { is, recordsIn } from "../facts/events.ts";
 import { isTakeover } from "../facts/leaders.ts";
-import { clueAt, faultClues, storyMessage, Weight, type Clue } from "./clues.ts";
+import { clueAt, faultClues, Weight, type Clue } from "./clues.ts";
 import { compose } from "./compose.ts";
 import { operationClue } from "./steps/value-clues.ts";
 import { MAX_STEPS, type Story } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
-import { RETURN_OF_WRITES } from "./topic.ts";
+import { RETURN_OF_WRITES, valuesOf } from "./topic.ts";
+import type { Fact } from "./fact.ts";
+import { titleOfMeasure } from "./words/title.ts";
 
 type Filter = (operation: RecordedOperation) => boolean;
 
@@ -54,7 +52,7 @@ interface Period {
 
 interface Account {
   readonly clues: readonly Clue[];
-  readonly seen: Message;
+  readonly seen: Fact;
 }
 
 /** @param name that of a metric or a ratio */
@@ -68,30 +66,7 @@ export function tellMeasure(run: ToldRun, metrics: RunMetrics, name: string): St
     (timed && followSlowest(run, affected, ofClients)) ??
     followCourse(run, affected);
   const body = compose(run, { clues, why: undefined, seen }, MAX_STEPS);
-  return { ...body, measure: name, title: describeValue(metrics, name), why: seen };
-}
-
-function valuesOf(metrics: RunMetrics, name: string): Distribution | undefined {
-  const found = metrics.find((each) => each.name === name);
-  return found && Distribution.of(found.values);
-}
-
-function describeValue(metrics: RunMetrics, name: string): Message {
-  const [metric, ratio] = [metricOf(name), ratios.get(name)];
-  const family = metric?.name ?? name;
-  const what = { id: `metric-${family}`, params: { label: name.slice(family.length) } };
-  const values = valuesOf(metrics, ratio?.to ?? name);
-  if (values === undefined || (ratio !== undefined && values.sum === 0))
-    return storyMessage(name === RETURN_OF_WRITES ? "title-writes-stay-down" : "title-unmeasured", {}, { what });
-  if (ratio !== undefined) {
-    const share = (valuesOf(metrics, ratio.of)?.sum ?? 0) / values.sum;
-    const value = formatFigure(ratio.unit === "per-second" ? share * SECOND : share, ratio.unit);
-    return storyMessage("title-measure", { value }, { what });
-  }
-  const format = (value: number): string => formatFigure(value, metric?.unit ?? "count");
-  return values.count === 1
-    ? storyMessage("title-measure", { value: format(values.sum) }, { what })
-    : storyMessage("title-measure-range", { mean: format(values.mean), most: format(values.max) }, { what });
+  return { ...body, measure: name, title: titleOfMeasure(metrics, name) };
 }
 
 /** Returns the outage that a metric has measured. If the metric names no period, it is about the time of the faults. */
@@ -125,10 +100,7 @@ function followOutage(run: ToldRun, affected: readonly RecordedOperation[], peri
       ...listChanges(run, { from, to: resumed?.completed ?? to }),
       ...(resumed === undefined ? [] : operationClue(run, resumed, Weight.FIRST)),
     ],
-    seen: storyMessage(shown.readOnly ? "note-read-outage" : "note-write-outage", {
-      all: within.length,
-      unanswered: unanswered.length,
-    }),
+    seen: { kind: "outage", isOfReads: shown.readOnly, all: within.length, unanswered: unanswered.length },
   };
 }
 
@@ -152,7 +124,7 @@ function followSlowest(
       ...listChanges(run, { from, to }),
       ...examples.flatMap((each) => operationClue(run, each, Weight.HELPFUL)),
     ],
-    seen: storyMessage("note-slowest", { lasted: to - from, others: others.length, reads: ofReplicas.length }),
+    seen: { kind: "slowest", lasted: to - from, others: others.length, reads: ofReplicas.length },
   };
 }
 
@@ -164,7 +136,7 @@ function followCourse(run: ToldRun, all: readonly RecordedOperation[]): Account 
       ...ends.flatMap((each) => operationClue(run, each, Weight.FIRST)),
       ...listChanges(run, { from: all[0]?.invoked ?? 0, to: all.at(-1)?.invoked ?? 0 }),
     ],
-    seen: storyMessage("note-whole-run", { all: all.length }),
+    seen: { kind: "whole-run", all: all.length },
   };
 }
 

@@ -8,18 +8,31 @@ import { writtenBy } from "../facts/observations.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { HAZARDS, type Hazard } from "../../scenarios/hazards/all.ts";
 import { listStaleAfterFaults } from "../facts/stale-reads.ts";
+import { Distribution } from "../../runs/metrics/distribution.ts";
+import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 
 /** Relates the findings of a run to its harms. The evidence of a harm has the form of a finding, also if it is allowed. */
 
 type Judged = Pick<RunReport, "findings" | "data">;
 
-/** Returns what a link or `--finding` names: a kind of finding, or a harm. */
+/** Returns what a link or `--finding` names: a kind of finding, a harm, or a rule or an invariant. */
 export function findingNamed({ findings, data }: Judged, name: string | undefined): Finding | undefined {
   const evidenceOf = (named: string | undefined): Finding | undefined =>
     data.harms.find(({ harm }) => harm === named)?.evidence.finding;
   // A stale read that proves a write to be lost counts only for that worse harm.
   const lost = name === "stale-reads" ? evidenceOf("lost-writes") : undefined;
-  return findings.find(({ kind }) => kind === name) ?? evidenceOf(name) ?? lost;
+  return (
+    findings.find(({ kind }) => kind === name) ??
+    evidenceOf(name) ??
+    lost ??
+    findings.find((each) => nameOfFinding(each) === name)
+  );
+}
+
+/** Returns the word by which `--finding` tells a finding from others: its kind, or the name of its invariant or rule. */
+export function nameOfFinding({ kind, message, rule }: Finding): string {
+  if (rule !== undefined) return rule.name;
+  return kind === "invariant-broken" ? String(message.params["invariant"] ?? kind) : kind;
 }
 
 /**
@@ -76,10 +89,15 @@ export interface MeasureTopic {
   readonly measure: string;
 }
 
-/** Returns the metric or the ratio that a link or `--finding` names. The name of a harm stands for that harm. */
-export function measureNamed(name: string | undefined): MeasureTopic | undefined {
-  if (name === undefined || HARMS.some((harm) => harm === name)) return undefined;
+/** Returns the metric or the ratio that a link or `--finding` names. A harm, or a user's rule or invariant, of that name goes first. */
+export function measureNamed({ findings }: Judged, name: string | undefined): MeasureTopic | undefined {
+  if (name === undefined || [...HARMS, ...findings.map(nameOfFinding)].includes(name)) return undefined;
   return metricOf(name) !== undefined || ratios.has(name) ? { measure: name } : undefined;
+}
+
+export function valuesOf(metrics: RunMetrics, name: string): Distribution | undefined {
+  const found = metrics.find((each) => each.name === name);
+  return found && Distribution.of(found.values);
 }
 
 /** Returns the hazard in whose column of the table a run stands. */

@@ -17,7 +17,7 @@ import type { StoryStep } from "../story/story.ts";
 import { labelFault } from "./glyph-label.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { isService } from "../facts/traffic.ts";
-import { nameMessageOf } from "../wording/message-name.ts";
+import { isUntyped, nameMessageOf } from "../wording/message-name.ts";
 import { AS_TRACED, messageOf, shownParams } from "../wording/record-message.ts";
 import type { RowText } from "./sequence.ts";
 import { shortenHttp } from "../wording/shorten-http.ts";
@@ -156,7 +156,7 @@ function formsOf(data: TraceRecord["data"]): string[] {
   if (isEvent(data, "client-refused"))
     return data.code === "mismatch" ? [] : [`${kind}-${data.op === "read" ? "failed" : data.outcome}`];
   if (isEvent(data, "message-sent") && data.outcome !== undefined)
-    return [data.outcome === "reply" ? "reply" : "reply-with-outcome"];
+    return [data.outcome === "reply" && !isUntyped(data) ? "reply" : "reply-with-outcome"];
   if (isEvent(data, "message-sent") && data.packet === "syn") return ["connecting"];
   if (isEvent(data, "host-started")) return [eventField(data, "incarnation") === 1 ? kind : "host-restarted"];
   if (isEvent(data, "fault-began", "fault-ended") && data.program !== undefined) return [`${kind}-${data.fault}`];

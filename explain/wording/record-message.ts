@@ -9,9 +9,13 @@ import { withoutAbout } from "./message-name.ts";
 /** The id of the message for an event that has no template, such as one of a user's design. */
 export const AS_TRACED = "trace-as-traced";
 
-/** Converts a trace event to a message for people. Without a template that fits, it shows its kind and fields. */
-export function messageOf(event: TraceEvent): Message {
-  if (isDecision(event)) return decisionMessage(event);
+/**
+ * Converts a trace event to a message for people. Without a template that fits, it shows its kind and fields.
+ *
+ * @param omitsReasons leaves out the reasons for a decision of a built-in design that its template does not mention
+ */
+export function messageOf(event: TraceEvent, omitsReasons = false): Message {
+  if (isDecision(event)) return decisionMessage(event, omitsReasons);
   const params = paramsOf(withoutAbout(event));
   const fitting = candidatesFor(event, params).find(
     (message) => isMessageId(message.id) && shownParams(message.id).every(({ name }) => name in message.params),
@@ -23,7 +27,7 @@ export function messageOf(event: TraceEvent): Message {
  * Describes a node's decision, followed by the reasons that its template does not mention. Decisions of a user's design
  * use a generic template.
  */
-function decisionMessage(event: Decision): Message {
+function decisionMessage(event: Decision, omitsReasons: boolean): Message {
   const { kind: _kind, group: _group, decision, outcome, ...reasons } = event;
   const params = paramsOf({ ...event, decision: printable(decision), outcome: printable(outcome) });
   const own = `decided-${decision}-${outcome}`;
@@ -34,7 +38,7 @@ function decisionMessage(event: Decision): Message {
     if (/.Ns$/.test(name) && typeof value === "number") return `${name.slice(0, -2)}=${signedDuration(value)}`;
     return `${name}=${fieldText(typeof value === "string" ? shortened(value) : value)}`;
   });
-  if (rest.length === 0) return { id, params };
+  if (rest.length === 0 || (omitsReasons && id === own)) return { id, params };
   return { id: "decided-with-reasons", params: { ...params, decided: id, reasons: printable(rest.join(", ")) } };
 }
 

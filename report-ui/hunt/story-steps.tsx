@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
 import { legendOf } from "../../explain/story/words/legend.ts";
 import { notesOf } from "../../explain/story/words/notes.ts";
-import { plainMessage } from "../../explain/story/words/plain-names.ts";
-import type { StepCause, Story } from "../../explain/story/story.ts";
-import type { Message } from "../../host/text/message.ts";
+import type { Fact } from "../../explain/story/fact.ts";
+import { lacksCause, type StepCause, type Story } from "../../explain/story/story.ts";
 import { formatMoment } from "../../messages/format.ts";
 import type { RunOverview } from "../../report/hunt/shown-run.ts";
 import { usePage } from "../shell/page.ts";
 import { StoryLanes } from "./story-lanes.tsx";
+import { word } from "../../explain/story/words/word.ts";
 
 interface Props {
   readonly story: Story;
@@ -20,13 +20,13 @@ interface Props {
 export function StorySteps({ story, overview, onPoint }: Props) {
   const page = usePage();
   const { steps, why, explained, facts = [], remedy } = story;
-  const tell = (message: Message): string => page.words(plainMessage(story, message));
+  const tell = (fact: Fact): string => page.words(word(fact, story));
   const notes = [legendOf(story) ?? [], notesOf(story, true)].flat();
   const [showsAll, setShowsAll] = useState(false);
   const isShown = ({ isDecisive }: StepCause): boolean => showsAll || isDecisive === true;
   const list = (
     <ol class="hunt-steps" onMouseLeave={() => onPoint(undefined)}>
-      {steps.map(({ time, message, wrong, causes = [], log = [] }, place) => (
+      {steps.map(({ time, fact, wrong, causes = [], log = [] }, place) => (
         <li
           key={place}
           data-wrong={wrong}
@@ -36,7 +36,7 @@ export function StorySteps({ story, overview, onPoint }: Props) {
           <span class="hunt-step-number">{place + 1}</span>
           <time>{formatMoment(time)}</time>
           <div>
-            {tell(message)}
+            {tell(fact)}
             {log.map((line, at) => (
               <samp key={at} class="hunt-step-log">
                 {line}
@@ -44,7 +44,7 @@ export function StorySteps({ story, overview, onPoint }: Props) {
             ))}
             {causes.filter(isShown).map((cause) => (
               <p key={cause.record} class="hint">
-                ← {tell(cause.message)}
+                ← {tell(cause.fact)}
               </p>
             ))}
           </div>
@@ -70,10 +70,11 @@ export function StorySteps({ story, overview, onPoint }: Props) {
       <div class="hunt-why">
         <p>
           <b>{page.say(explained ? "told-why" : "told-seen")}</b> {[why, ...facts].map(tell).join(" ")}
+          {lacksCause(story) && ` ${page.say("story-no-cause")}`}
         </p>
         {remedy !== undefined && (
           <p>
-            <b>{page.say("told-remedy")}</b> {page.words(remedy.message)} {page.words(remedy.result)}
+            <b>{page.say("told-remedy")}</b> {page.words(remedy.message)} {tell(remedy.result)}
           </p>
         )}
       </div>

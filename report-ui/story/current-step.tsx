@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import { plainMessage } from "../../explain/story/words/plain-names.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { usePage } from "../shell/page.ts";
+import { word } from "../../explain/story/words/word.ts";
 
 interface CurrentStepProps {
   /** Undefined before the first step. */
@@ -29,7 +29,7 @@ export function CurrentStep({ step, number, story, records, hasLinks }: CurrentS
       <p class="story-now" role="status">
         {step && (
           <>
-            <span class="step-number">{number}</span> {page.words(step.message)}
+            <span class="step-number">{number}</span> {page.words(word(step.fact, story))}
             <span class="story-now-links">
               {linkTo(findRowOfStep(step, records))}
               {causes.length > 0 && (
@@ -48,9 +48,9 @@ export function CurrentStep({ step, number, story, records, hasLinks }: CurrentS
       </p>
       {showsCauses && causes.length > 0 && (
         <ol class="story-causes">
-          {causes.map(({ record, sent, message }) => (
+          {causes.map(({ record, sent, fact }) => (
             <li key={record}>
-              {page.words(plainMessage(story ?? {}, message))} {linkTo(sent)}
+              {page.words(word(fact, story))} {linkTo(sent)}
             </li>
           ))}
         </ol>

@@ -12,6 +12,7 @@ import { usePage } from "../shell/page.ts";
 import type { RunView } from "../run/run-view.ts";
 import { HazardLinks } from "./hazard-links.tsx";
 import { nameOfAgain } from "./same-again.tsx";
+import { lacksCause } from "../../explain/story/story.ts";
 
 /** What stands below the steps: why it happened and what helps, or else what was checked. */
 export function StoryNotes({
@@ -39,6 +40,7 @@ export function StoryNotes({
             {claim !== undefined && <a href={claimAddress(claim)}>{page.say("told-claim", { claim })}</a>}
           </p>
           {story.facts && <p>{story.facts.map((fact) => page.words(word(fact, story))).join(" ")}</p>}
+          {lacksCause(story) && <p>{page.say("story-no-cause")}</p>}
           {notesOf(story, true).map((note, place) => (
             <p key={place} class="story-note">
               {page.words(note)}
@@ -50,7 +52,7 @@ export function StoryNotes({
         <>
           <h2>{page.say("told-remedy")}</h2>
           <p>
-            {page.words(remedy.message)} {page.words(remedy.result)}
+            {page.words(remedy.message)} {page.words(word(remedy.result))}
           </p>
         </>
       )}

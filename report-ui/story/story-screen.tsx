@@ -1,7 +1,6 @@
 import { computed, effect, untracked, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { legendOf } from "../../explain/story/words/legend.ts";
-import { plainMessage } from "../../explain/story/words/plain-names.ts";
 import { familyOf } from "../../topologies/definition/family.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { Film } from "../../explain/picture/film.ts";
@@ -11,7 +10,6 @@ import { StoryFilm } from "../../explain/picture/story-film.ts";
 import { focusOf } from "../../explain/picture/story-focus.ts";
 import type { Recording, RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
-import { messageOf } from "../../explain/wording/record-message.ts";
 import { findRowOfStep } from "../../explain/story/steps/step-row.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { severityOfStory } from "../../report/severity.ts";
@@ -26,6 +24,9 @@ import { marksOf, openingStep, wordsOf } from "./story-marks.ts";
 import { StoryNotes } from "./story-notes.tsx";
 import { Transactions } from "./transactions.tsx";
 import "./story.css";
+import { word } from "../../explain/story/words/word.ts";
+import { eventAt } from "../../explain/story/clues.ts";
+import type { StoryRecord } from "../../explain/facts/events.ts";
 
 /** The height of the step's sentence, the controls and the gaps around the picture. */
 const FRAME = 140;
@@ -243,13 +244,12 @@ function Steps({
   const page = usePage();
   return (
     <ol class="story-steps" aria-label={page.say("told-steps")}>
-      {steps.map(({ message, wrong, protects, hosts }, place) => (
+      {steps.map(({ fact, wrong, protects }, place) => (
         <li key={place} class={wrong ? "is-wrong" : protects ? "is-good" : undefined}>
           <button type="button" aria-current={place === current ? "step" : undefined} onClick={() => goTo(place)}>
             <span class="step-number">{place + 1}</span>
             <span>
-              {story === undefined && <b>{hosts[0]} </b>}
-              {page.words(message)}
+              {page.words(word(fact, story))}
               {wrong && <span class="hidden-text"> ({page.say("told-wrong")})</span>}
               {protects && <span class="hidden-text"> ({page.say("told-protects")})</span>}
             </span>
@@ -320,19 +320,18 @@ const LANDMARKS: readonly ((data: TraceRecord["data"]) => boolean)[] = [
 
 /** Returns the steps of a run's story. Without a story, events such as faults and leader changes serve as steps. */
 function stepsOf({ story, records, machines }: Recording): readonly StoryStep[] {
-  if (story !== undefined && story.steps.length > 0)
-    return story.steps.map((step) => ({ ...step, message: plainMessage(story, step.message) }));
+  if (story !== undefined && story.steps.length > 0) return story.steps;
   const start = records.findIndex(({ data }) => data.kind === "client-invoked");
   const during = records.slice(Math.max(0, start)).filter(({ host }) => !machines.clients.includes(host));
   const chosen = LANDMARKS.flatMap((isLandmark) => during.filter(({ data }) => isLandmark(data)).slice(0, 3));
   return [...new Set(chosen)]
     .slice(0, MAX_LANDMARKS)
     .sort((one, other) => one.index - other.index)
-    .map(({ index, time, host, data }) => ({
-      record: index,
-      time,
-      hosts: [host],
-      message: messageOf(data),
+    .map((record) => ({
+      record: record.index,
+      time: record.time,
+      hosts: [record.host],
+      fact: eventAt(record as StoryRecord),
       wrong: false,
     }));
 }

@@ -95,7 +95,9 @@ test.each(["SD-13", "SD-14", "SD-15", "SD-17", "SD-19"])("%s leads to a figure, 
   const claim = page.all(".claim").find(({ attributes }) => attributes.get("data-claim") === id);
   const address = claim.all(".claim-proof")[0].all("a")[0].attributes.get("href");
   const route = parseRoute(address);
-  expect(route.at === "figures" ? route.settings.system : measureNamed(parseMomentCode(address).finding)).toBeDefined();
+  expect(
+    route.at === "figures" ? route.settings.system : measureNamed({ findings: [] }, parseMomentCode(address).finding),
+  ).toBeDefined();
 });
 
 test("an address marks the part that it names", { tags: ["slow"] }, () => {

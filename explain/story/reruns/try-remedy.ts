@@ -1,4 +1,3 @@
-import type { Message } from "../../../host/text/message.ts";
 import { PlanError } from "../../../runs/plans/plan-error.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
 import type { Harm } from "../../../runs/judge/data-outcome.ts";
@@ -9,8 +8,6 @@ import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { repairsFor, type Repair, type Trouble } from "../../../scenarios/remedies.ts";
 import { readingFromPrimary } from "../../../scenarios/workloads/draw.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
-import type { IdAfter } from "../../../messages/english.ts";
-import { storyMessage } from "../clues.ts";
 import type { Remedy, Ext4Rerun, Story } from "../story.ts";
 import { identityOf, isSameFinding } from "../../../runs/judge/naming/finding-identity.ts";
 import { softenPlan } from "../../../runs/plans/plan-needs.ts";
@@ -20,6 +17,7 @@ import { is, type StoryTrace } from "../../facts/events.ts";
 import { lossesAt } from "../files/lost-files.ts";
 import { findingsAlike } from "./needed-faults.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { Rerun } from "../fact.ts";
 
 /** What further runs of the plan need. */
 export type Runner = Pick<RunPlanOptions, "drain" | "databases">;
@@ -42,22 +40,22 @@ export async function tryRemedy(
 ): Promise<Cure | undefined> {
   const { harm } = trouble;
   const isReplicaRead = read?.role === "replica";
-  let weaker: Message | undefined;
+  let weaker: Rerun | undefined;
   for (const repair of repairsFor(plan.topology, { ...trouble, isReplicaRead })) {
     const topology = topologyNamed(repair.topology);
     if (topology === undefined) continue;
     const changed = repair.readsPrimary && withPrimaryReads(plan);
     const report = await runOn(topology, changed ?? plan, runner);
-    const judged = report && judgeRemedy(repair, report, harm);
-    if (judged?.cures !== true) {
-      if (changed === undefined) weaker ??= judged?.result;
+    const result = report && judgeRemedy(repair, report, harm);
+    if (result?.outcome !== "holds" && result?.outcome !== "cures") {
+      if (changed === undefined) weaker ??= result;
       continue;
     }
-    if (changed !== undefined) return { ...repair, result: storyMessage("remedy-read-primary-cures") };
+    if (changed !== undefined)
+      return { ...repair, result: { ...result, outcome: "read-primary-cures", other: undefined } };
     // Unless the mode promises linearizable reads, its replica may have been up to date only by luck.
     if (harm === "stale-reads" && !promisesNewest(topology, read)) continue;
-    if (weaker === undefined) return { ...repair, result: judged.result };
-    return { ...repair, result: storyMessage("remedy-both", {}, { cure: judged.result, weaker }) };
+    return { ...repair, result: { ...result, weaker } };
   }
   return undefined;
 }
@@ -82,24 +80,13 @@ async function runOn(topology: Topology, plan: Plan, runner: Runner): Promise<Ru
 }
 
 /** Returns undefined if the run with the repair breaks a promise, or tests nothing. */
-function judgeRemedy(
-  repair: Repair,
-  report: RunReport,
-  harm: Harm | undefined,
-): { cures: boolean; result: Message } | undefined {
+function judgeRemedy({ topology }: Repair, report: RunReport, harm: Harm | undefined): Rerun | undefined {
   if (conclusionOf(report).verdict !== "holds") return undefined;
-  const say = (id: IdAfter<"story-remedy-">, named: Readonly<Record<string, Harm>> = {}): Message => {
-    const parts = Object.entries(named).map(([name, each]) => [name, storyMessage(`harm-${each}`)] as const);
-    return storyMessage(`remedy-${id}`, { topology: repair.topology }, Object.fromEntries(parts));
-  };
   const { state, harms } = report.data;
-  if (harm === undefined) return { cures: true, result: say("holds") };
+  if (harm === undefined) return { kind: "rerun", topology, outcome: "holds" };
   const same = harms.find((each) => each.harm === harm);
-  if (same !== undefined) return { cures: false, result: say(same.beyondModel ? "beyond" : "allows", { harm }) };
-  if (state === "untested") return undefined;
-  const other = harms[0]?.harm;
-  const result = other === undefined ? say("cures", { harm }) : say("cures-but", { harm, other });
-  return { cures: true, result };
+  if (same !== undefined) return { kind: "rerun", topology, outcome: same.beyondModel ? "beyond" : "allows", harm };
+  return state === "untested" ? undefined : { kind: "rerun", topology, outcome: "cures", harm, other: harms[0]?.harm };
 }
 
 function promisesNewest({ promises }: Topology, read: RecordedOperation | undefined): boolean {
@@ -150,12 +137,4 @@ export async function tryExt4(
     failsOtherwise ||= !recurs && again.verdict === "violated";
   }
   return { runs, recurs, posixOnlyLoss, ...(failsOtherwise && { failsOtherwise }) };
-}
-
-/** Runs without the finding may be luck, so the disk is only blamed for a loss that ext4 rules out. */
-export function describeExt4({ runs, recurs, posixOnlyLoss, failsOtherwise }: Ext4Rerun): Message {
-  if (recurs) return storyMessage("note-ext4-too");
-  if (failsOtherwise === true) return storyMessage("note-ext4-otherwise");
-  const tried = storyMessage(runs === 0 ? "note-ext4-untried" : "note-ext4-tried", { runs });
-  return storyMessage(posixOnlyLoss ? "note-posix-only" : "note-posix-open", {}, { tried });
 }

@@ -3,9 +3,10 @@ import { checkedMessage, isMessageId } from "../../../messages/english.ts";
 import { printable } from "../../../messages/printable.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { messageOf } from "../../wording/record-message.ts";
-import type { CommonFact, EventFact, Received } from "../fact.ts";
+import type { CommonFact, EventFact, Received, Rerun } from "../fact.ts";
 import { wordContent, wordFields } from "./content.ts";
-import { phrase, type Part, type Wordings } from "./phrase.ts";
+import { join, phrase, type Part, type Wordings } from "./phrase.ts";
+import type { Naming } from "./plain-names.ts";
 
 export const COMMON_WORDINGS: Wordings<CommonFact> = {
   event: wordEvent,
@@ -21,12 +22,18 @@ export const COMMON_WORDINGS: Wordings<CommonFact> = {
   // As a part of the story's sentence, a checker's sentence gives its times in the same way.
   reported: ({ message }) => (isMessageId(message.id) ? phrase("reported", { reported: message }) : message),
   answer: (fact) => phrase("answer", { ...fact, event: messageOf(fact.data) }),
+  outage: (fact) => phrase(fact.isOfReads ? "note-read-outage" : "note-write-outage", fact),
+  slowest: (fact) => phrase("note-slowest", fact),
+  "whole-run": (fact) => phrase("note-whole-run", fact),
+  rerun: wordRerun,
   "own-files": ({ hazard }) => phrase(`own-files-${hazard}`),
 };
 
-function wordEvent({ hosts: host, data }: EventFact): Part {
+function wordEvent({ hosts: host, data }: EventFact, { names, finding, explained }: Naming = {}): Part {
+  // People need all reasons for a decision only if the story could not explain a broken promise.
+  const omitsReasons = names !== undefined && (finding === undefined || explained === true);
   const isOfSeveral = host.length > 1 && data.kind === "host-lost-power";
-  const event = isOfSeveral ? checkedMessage("event-hosts-lost-power", {}) : messageOf(data);
+  const event = isOfSeveral ? checkedMessage("event-hosts-lost-power", {}) : messageOf(data, omitsReasons);
   // The text of a shard event already names the group.
   const group = data.kind.startsWith("shard-") ? undefined : data.group;
   return phrase(group === undefined ? "event" : "event-in-group", { host, group, event });
@@ -43,5 +50,11 @@ function wordReceived(fact: Received): Part {
   ];
   if (parts.length > 0) got = phrase("cause-with-state", { host, got, state: parts });
   if (length !== undefined) return phrase("cause-with-cut", { host, got, length });
-  return decision === undefined ? got : phrase("cause-with-decision", { got, decision });
+  return decision === undefined ? got : phrase("cause-with-decision", { got, decision: wordEvent(decision) });
+}
+
+function wordRerun({ topology, outcome, harm, other, weaker }: Rerun): Part {
+  const harms = { harm: harm && phrase(`harm-${harm}`), other: other && phrase(`harm-${other}`) };
+  const result = phrase(other === undefined ? `remedy-${outcome}` : "remedy-cures-but", { topology, ...harms });
+  return join("sentences", [result, weaker]);
 }

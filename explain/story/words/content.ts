@@ -1,5 +1,5 @@
 /** Words what a message or a file contains: its type and the changes that it carries, and then its other fields. */
-import { fieldsOf } from "../../../host/message-name.ts";
+import { fieldsOf, isOnlyTransport } from "../../../host/message-name.ts";
 import { contentText } from "../../contents/content-text.ts";
 import { isContentBytes, isContentOmission, type ContentValue } from "../../contents/contents.ts";
 import { shorten } from "../../contents/limits.ts";
@@ -12,20 +12,21 @@ const MAX_ITEMS = 4;
 
 /** @param from the sender, which is named before the further fields */
 export function wordContent({ data, carries, body }: Content, from?: string): Part {
-  const changes = carries.length > MAX_ITEMS ? phrase("content-changes", { count: carries.length }) : carries;
-  const name = data === undefined || (isUntyped(data) && carries.length > 0) ? undefined : nameMessageOf(data);
-  const known = [data?.aboutType, data?.aboutKey, data?.detail, ...carries.flatMap(({ key, value }) => [key, value])];
-  const details = wordFields([body], known);
-  if (name === undefined && carries.length === 0) return details;
-  // A request of a client already names its key.
-  const type =
-    name && data?.aboutKey !== undefined && data.outcome === undefined
-      ? nameMessageOf({ ...data, name: data.aboutType })
-      : name;
-  const what =
-    carries.length === 0 ? name : name === undefined ? changes : phrase("content-with", { name: type, changes });
+  const header = [data?.aboutType, data?.aboutKey, data?.detail, data?.from, data?.to];
+  const details = wordFields([body], [...header, ...carries.flatMap(({ key, value }) => [key, value])]);
+  const what = wordSubject({ data, carries });
+  if (what === undefined) return details;
   const sent = from === undefined ? what : phrase("content-from", { what, from });
   return details === undefined ? sent : phrase("content-details", { what: sent, details });
+}
+
+function wordSubject({ data, carries }: Pick<Content, "data" | "carries">): Part {
+  if (carries.length === 0) return data && nameMessageOf(data);
+  const changes = carries.length > MAX_ITEMS ? phrase("content-changes", { count: carries.length }) : carries;
+  if (data === undefined || isUntyped(data) || isOnlyTransport(data.aboutType)) return changes;
+  // The changes already name the key and the value.
+  const name = data.aboutKey === undefined ? data.name : data.aboutType;
+  return phrase("content-with", { name: nameMessageOf({ ...data, name, detail: undefined }), changes });
 }
 
 /**

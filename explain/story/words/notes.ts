@@ -1,8 +1,6 @@
 import type { Message } from "../../../host/text/message.ts";
 import { toChange } from "../clues.ts";
-import { describeExt4 } from "../reruns/try-remedy.ts";
-import { describeSettings } from "../setting-notes.ts";
-import type { Story } from "../story.ts";
+import type { Ext4Rerun, Story, StorySetting } from "../story.ts";
 import { phrase, type Phrase } from "./phrase.ts";
 import { word } from "./word.ts";
 
@@ -50,4 +48,29 @@ function describeChoiceOfFaults({ faults, interleaving, steps }: Story): Phrase[
     return [phrase("note-likeliest-faults", { shown, needed })];
   if (shown === 0) return [];
   return [...(complete ? [] : [phrase("note-untried")]), ...(more > 0 ? [phrase("note-more-faults", { more })] : [])];
+}
+
+/** Only shrinking can show that a setting matters, so the other settings are merely listed. */
+function describeSettings(settings: readonly StorySetting[]): Phrase[] {
+  const declared = settings.filter(({ usual }) => usual !== null);
+  const notes = [
+    ["note-settings-needed", declared.filter(({ needed }) => needed)],
+    ["note-settings-drawn", declared.filter(({ needed }) => !needed)],
+    ["note-settings-undeclared", settings.filter(({ usual }) => usual === null)],
+  ] as const;
+  return notes.flatMap(([id, some]) => (some.length === 0 ? [] : phrase(id, { list: some.map(describeSetting) })));
+}
+
+function describeSetting({ name, value, usual }: StorySetting): Phrase {
+  const params = { setting: name, drawn: JSON.stringify(value) };
+  if (usual === null) return phrase("note-setting-alone", params);
+  return phrase("note-setting", { ...params, usual: JSON.stringify(usual) });
+}
+
+/** Runs without the finding may be luck, so the disk is only blamed for a loss that ext4 rules out. */
+function describeExt4({ runs, recurs, posixOnlyLoss, failsOtherwise }: Ext4Rerun): Phrase {
+  if (recurs) return phrase("note-ext4-too");
+  if (failsOtherwise === true) return phrase("note-ext4-otherwise");
+  const tried = phrase(runs === 0 ? "note-ext4-untried" : "note-ext4-tried", { runs });
+  return phrase(posixOnlyLoss ? "note-posix-only" : "note-posix-open", { tried });
 }

@@ -1,6 +1,7 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { IdAfter, MessageId } from "../../../messages/english.ts";
 import type { Fact } from "../fact.ts";
+import type { Naming } from "./plain-names.ts";
 
 /** A template with what fills its slots. A part that lacks a slot's field takes that of the phrase around it. */
 export interface Phrase {
@@ -19,7 +20,7 @@ export type Wordings<Some extends { readonly kind: string }> = {
   readonly [Kind in Exclude<Some["kind"], IdAfter<"story-">>]: Wording<Some, Kind>;
 } & { readonly [Kind in Some["kind"]]?: Wording<Some, Kind> };
 
-type Wording<Some, Kind> = (fact: Some & { readonly kind: Kind }) => Part;
+type Wording<Some, Kind> = (fact: Some & { readonly kind: Kind }, naming: Naming) => Part;
 
 export function phrase(id: IdAfter<"story-">, fields: object = {}): Phrase {
   return { template: `story-${id}`, fields };

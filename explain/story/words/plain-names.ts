@@ -32,12 +32,9 @@ function renameWords(text: string, rename: (name: string) => string): string {
   return rename(text) === text ? text.replaceAll(/[^\s,="'()[\]{}:+]+/g, rename) : rename(text);
 }
 
-/**
- * Renames the parameters of a message that is no fact, such as that of a trace event or of a checker. The reasons for a
- * node's decision are kept only if a user's design recorded them, or if the story could not explain the broken promise.
- */
+/** Renames the parameters of a message that is no fact, such as that of a trace event or of a checker. */
 export function plainMessage(naming: Naming, { id, params }: Message): Message {
-  const { names, epochs, finding, explained } = naming;
+  const { names, epochs } = naming;
   if (names === undefined && epochs === undefined) return { id, params };
   const plain = Object.entries(params).map(([param, value]) => {
     if (typeof value === "number") return [param, OF_EPOCHS.test(param) ? rankEpoch(value, epochs) : value] as const;
@@ -45,7 +42,5 @@ export function plainMessage(naming: Naming, { id, params }: Message): Message {
     const rename = OF_CLIENTS.test(param) ? plainHost : plainName;
     return [param, renameWords(value, (each) => rename(naming, each))] as const;
   });
-  const keepsReasons = params["decided"] === "decided-as-traced" || (finding !== undefined && explained === false);
-  const isCut = id === "decided-with-reasons" && !keepsReasons;
-  return { id: isCut ? String(params["decided"]) : id, params: Object.fromEntries(plain) };
+  return { id, params: Object.fromEntries(plain) };
 }

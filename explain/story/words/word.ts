@@ -18,7 +18,7 @@ const WORDINGS = {
   ...STATE_WORDINGS,
   ...PROTECTION_WORDINGS,
   ...PROGRAM_WORDINGS,
-} as Readonly<Record<string, (fact: Fact) => Part>>;
+} as Readonly<Record<string, (fact: Fact, naming: Naming) => Part>>;
 
 /** The slots that hold a client's key or value. A slot with the format `value` or `is` does so under any name. */
 const DATA_SLOTS: ReadonlySet<string> = new Set(["key", "otherKey", "value", "shown"]);
@@ -40,7 +40,7 @@ function fill(part: Part, naming: Naming, outer: object): Message {
   if ("params" in part) return plainMessage(naming, part);
   if ("template" in part) return fillTemplate(part.template, { ...outer, ...part.fields }, part.fields, naming);
   const wording = WORDINGS[part.kind];
-  return wording ? fill(wording(part), naming, {}) : fillTemplate(`story-${part.kind}`, part, part, naming);
+  return wording ? fill(wording(part, naming), naming, {}) : fillTemplate(`story-${part.kind}`, part, part, naming);
 }
 
 /** @param own the fields of the phrase itself. It inherits no part, which could contain the phrase. */

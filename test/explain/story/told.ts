@@ -134,7 +134,7 @@ export function listFacts({ steps, why, facts = [] }: Story): Fact[] {
 function listMessages({ title, steps, why, remedy, facts = [] }: Story, naming?: Story): Message[] {
   const ofSteps = steps.flatMap(({ fact, causes = [] }) => [fact, ...causes.map((cause) => cause.fact)]);
   const sentences = [...ofSteps, ...facts, why].map((fact) => word(fact, naming));
-  return [title, ...sentences, ...(remedy ? [remedy.message, remedy.result] : [])];
+  return [title, ...sentences, ...(remedy ? [remedy.message, word(remedy.result)] : [])];
 }
 
 export function textOf(story: Story, language = "en"): string {
