@@ -1,11 +1,9 @@
-import type { Message } from "../../../host/text/message.ts";
-import { NOTHING } from "../../../runs/describe-stored.ts";
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { findClientProblem } from "../answering-node.ts";
-import { clueAt, endOf, eventAt, storyMessage, type Clue } from "../clues.ts";
-import { recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { ancestorsOf, replicaOf, type Holding, type Lineage, type Version } from "../../facts/lineage.ts";
+import { clueAt, endOf, eventAt, factOf, type Clue } from "../clues.ts";
+import { recordsIn } from "../../facts/events.ts";
+import { ancestorsOf, type Holding, type Lineage, type Version } from "../../facts/lineage.ts";
 import { effectsOf, isAt, shownValue } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
 
@@ -21,17 +19,11 @@ export function storeClue(lineage: Lineage, version: Version | undefined, weight
 
 export function holdingClue(lineage: Lineage, holding: Holding | undefined, weight: number): Clue[] {
   if (holding === undefined) return [];
-  const { record, version, before, how } = holding;
-  const params = { ...lineage.place, value: valueOfVersion(lineage, version), before: valueOfVersion(lineage, before) };
-  const isUndone = version !== before && ancestorsOf(before).includes(version);
-  const stored = isUndone ? "taken-back" : version.value === NOTHING ? "deleted" : "stored";
-  const id = how === "stored" ? stored : how === "copied" && isUndone ? "copied-over" : how;
-  return [{ record, weight, message: storyMessage(id, params, { replica: nameOf(record) }) }];
-}
-
-function nameOf(record: StoryRecord): Message {
-  const { host, group } = replicaOf(record);
-  return group === undefined ? storyMessage("host", { host }) : storyMessage("host-in-group", { host, group });
+  const { record, host, group, version, how } = holding;
+  const [value, before] = [valueOfVersion(lineage, version), valueOfVersion(lineage, holding.before)];
+  const isUndone = version !== holding.before && ancestorsOf(holding.before).includes(version);
+  const { key } = lineage.place;
+  return clueAt(record, weight, { kind: "stored", host, group, key, value, before, how, isUndone });
 }
 
 /** Returns the clue in which a client learns how an operation ended, or in which it asks if it learns that too late. */
@@ -41,14 +33,13 @@ export function operationClue(run: ToldRun, operation: RecordedOperation, weight
   const call = traceOfCall(operation, recordsIn(run, invoked, invoked));
   if (end !== undefined && end.time > until) return clueAt(call, weight);
   // For an unknown outcome, show the call, because the record of the error does not have the written value.
-  if (outcome === "info" && call !== undefined && error !== undefined) {
-    const [event, problem] = [eventAt(call), findClientProblem(run, end)];
-    const message = problem
-      ? storyMessage("unsure-why", {}, { event, problem })
-      : storyMessage("unsure", { code: error }, { event });
-    return clueAt(call, weight, message);
-  }
-  return clueAt(end, weight);
+  if (outcome !== "info" || call === undefined || error === undefined) return clueAt(end, weight);
+  return clueAt(call, weight, {
+    kind: "unsure",
+    event: eventAt(call),
+    code: error,
+    problem: findClientProblem(run, end),
+  });
 }
 
 /**
@@ -75,10 +66,6 @@ export function originClue(
   );
   const call = rival && traceOfCall(rival, recordsIn(run, rival.invoked, rival.invoked));
   if (call === undefined) return clues;
-  const params = { key: lineage.place.key, client: call.host, callRecord: call.index, operation: change.index };
-  const effect = { before: parent.value, after: value };
-  return clues.map((clue) => ({
-    ...clue,
-    message: storyMessage("beside-equal", { ...params, ...effect }, { event: clue.message ?? eventAt(clue.record) }),
-  }));
+  const equal = { client: call.host, key: lineage.place.key, evidence: [call.index] };
+  return clues.map((clue) => ({ ...clue, fact: { kind: "beside-equal", event: factOf(clue), ...equal } }));
 }

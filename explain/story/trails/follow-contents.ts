@@ -1,6 +1,6 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { because, clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { clueAt, Weight, type Clue, type Trail } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import {
   ancestorsOf,
@@ -16,6 +16,7 @@ import { followVersions } from "../missed/applied-source.ts";
 import { isSameValue, type QualifiedKey } from "../../facts/observations.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
 import { originClue, holdingClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
+import type { Differ } from "./facts.ts";
 
 /** One of two replicas that should be equal, at the record at which it was compared. */
 interface Side extends Replica {
@@ -53,29 +54,24 @@ export async function followContents(run: ToldRun, finding: Finding): Promise<Tr
   if (found === undefined) return undefined;
   const { lineage, own, others, parted } = found;
   const { key } = lineage.place;
-  const values = {
-    ...lineage.place,
-    host,
-    other,
+  const fact: Differ = {
+    kind: "differ",
+    host: one.host,
+    group,
+    other: two.host,
+    key,
     value: valueOfVersion(lineage, own),
     otherValue: valueOfVersion(lineage, others),
-    hostRecord: one.index,
-    otherRecord: two.index,
-    ...(group !== undefined && { group }),
-  };
-  const wrong: Clue = {
-    record: at,
-    weight: Weight.ESSENTIAL,
-    wrong: true,
-    message: storyMessage(
-      kind === "divergence" ? "differ" : host === other ? "differ-from-itself" : "differ-at-entry",
-      { ...values, entry: place ?? 0 },
-    ),
+    ...(kind !== "divergence" && { entry: Number(place ?? 0) }),
   };
   const trail =
     explainReordering(lineage, [one, two]) ??
     (await explainDivergence(run, lineage, parted, at, ancestorsOf(own).includes(parted) ? [two, others] : [one, own]));
-  return { ...trail, clues: [wrong, ...trail.clues], keys: [key] };
+  return {
+    ...trail,
+    clues: [{ record: at, weight: Weight.ESSENTIAL, wrong: true, fact }, ...trail.clues],
+    keys: [key],
+  };
 }
 
 /** Returns the index of a record at which a replica had applied exactly the compared entry; undefined if it passed over it. */
@@ -124,6 +120,7 @@ async function explainDivergence(
   const rejoined = recordsIn(run, change.invoked, at.time).findLast((record) => is(record, "stream-joined"));
   return {
     ...trail,
+    missed: trail.why && { change },
     clues: [
       ...trail.clues,
       ...originClue(run, lineage, change, Weight.HELPFUL, at.time),
@@ -141,13 +138,8 @@ function explainReordering(lineage: Lineage, sides: readonly [Side, Side]): Trai
   if (!isSwapped || sides[0].host === sides[1].host) return undefined;
   return {
     clues: [...one, ...two].flatMap((holding) => holdingClue(lineage, holding, Weight.ESSENTIAL)),
-    ...because("reordered", {
-      host: sides[0].host,
-      other: sides[1].host,
-      ...lineage.place,
-      hostRecord: sides[0].index,
-      otherRecord: sides[1].index,
-    }),
+    why: { kind: "why-reordered", host: sides[0].host, other: sides[1].host, key: lineage.place.key },
+    cause: { kind: "reordered" },
   };
 }
 

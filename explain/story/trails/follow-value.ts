@@ -1,6 +1,6 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { clueAt, endOf, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { clueAt, endOf, Weight, type Clue, type Trail } from "../clues.ts";
 import { exchangeOf } from "../copies/record-write.ts";
 import { followVersions } from "../missed/applied-source.ts";
 import { followSamples } from "../missed/sampled-source.ts";
@@ -11,7 +11,7 @@ import { findOldRead, findRefusedOrigin, listOrigins, valueReadBy } from "./old-
 import type { ToldRun } from "../told-run.ts";
 import { changeClues, commandsIn } from "../steps/shard-steps.ts";
 import { originClue, operationClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
-import type { Message } from "../../../host/text/message.ts";
+import type { Fact } from "../fact.ts";
 
 /** The version of a key that an operation has read. */
 interface Sight {
@@ -96,11 +96,12 @@ export async function followValue(run: ToldRun, finding: Finding): Promise<Trail
 function explainRefusedWrite(run: ToldRun, [read]: readonly RecordedOperation[]): Trail | undefined {
   const [write, at] = [read && findRefusedOrigin(run.operations, read), read && endOf(run, read)];
   if (read === undefined || at === undefined || write?.op !== "write") return undefined;
-  const params = { key: read.key ?? "", shown: write.input as string, code: write.error ?? "", operation: write.index };
+  const key = read.key ?? "";
   return {
     clues: [...proofClues(run, [read, write]), ...operationClue(run, write, Weight.ESSENTIAL, write.invoked)],
-    why: storyMessage("why-refused-but-read", { ...params, answerRecord: at.index }),
-    keys: [params.key],
+    why: { kind: "why-refused-but-read", key, shown: write.input as string, code: write.error ?? "" },
+    missed: { change: write },
+    keys: [key],
   };
 }
 
@@ -117,23 +118,17 @@ async function explainOldRead(run: ToldRun, proof: readonly RecordedOperation[])
     return { clues: proofClues(run, [...proof, ...unsure]), why: undefined };
   }
   const { read, write, witness } = old;
-  const params = {
-    key: read.key ?? "",
-    host: read.node ?? "",
-    shown: valueReadBy(read) ?? "",
-    operation: write.index,
-    answerRecord: endOf(run, read)?.index ?? -1,
-  };
-  const earlier = witness && { value: valueReadBy(witness) ?? "", witnessRecord: endOf(run, witness)?.index ?? -1 };
+  const answer = { host: read.node ?? "", key: read.key ?? "", shown: valueReadBy(read) ?? "" };
   const trail = await followSamples(run, old);
   return {
     why: undefined,
     ...trail,
     clues: [...proofClues(run, [read, write, witness ?? [], originOf(read)].flat()), ...(trail?.clues ?? [])],
-    seen: earlier
-      ? storyMessage("seen-older", { ...params, ...earlier })
-      : storyMessage("seen-stale", { ...params, age: read.invoked - write.completed }),
-    keys: [params.key],
+    seen: witness
+      ? { kind: "seen-older", ...answer, value: valueReadBy(witness) ?? "" }
+      : { kind: "seen-stale", ...answer, age: read.invoked - write.completed },
+    missed: { change: write, witness: witness && endOf(run, witness) },
+    keys: [answer.key],
   };
 }
 
@@ -146,13 +141,6 @@ function proofClues(run: ToldRun, proof: readonly RecordedOperation[]): Clue[] {
 async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
   const { read, at, lineage, version, change, witness } = lack;
   const host = read.node ?? "";
-  const about = {
-    ...lineage.place,
-    host,
-    shown: valueOfVersion(lineage, version),
-    operation: change.index,
-    answerRecord: at.index,
-  };
   const isTorn = witness?.read === read;
   const keys = [...new Set([lineage, witness?.lineage ?? lineage].map(({ place }) => place.key))];
   const clues = [
@@ -162,8 +150,8 @@ async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
       ? storeClue(witness.lineage, witness.lineage.versionBy(change), Weight.ESSENTIAL)
       : clueAt(witness?.at, Weight.ESSENTIAL)),
   ];
-  const torn = isTorn ? explainTornRead(run, lack, witness.lineage, about) : undefined;
-  if (torn !== undefined) return { ...torn, clues: [...clues, ...torn.clues], keys };
+  const torn = isTorn ? explainTornRead(run, lack, witness.lineage) : undefined;
+  if (torn !== undefined) return { ...torn, clues: [...clues, ...torn.clues], missed: { change }, keys };
   const miss = { lineage, change, witness: witness?.read, host, shown: version, at, since: read.invoked };
   // On a shared disk there is only one copy, and what matters is which of its files a node has read.
   const sampled = lineage.isShared
@@ -172,37 +160,28 @@ async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
   const trail = sampled ?? (await followVersions(run, { ...miss, reply: exchangeOf(run, read)?.reply }));
   // The write whose value the read has returned instead.
   const former = version.operation ? originClue(run, lineage, version.operation, Weight.HELPFUL, at.time) : [];
-  const older = witness &&
-    !isTorn && { value: valueOfVersion(witness.lineage, witness.version), witnessRecord: witness.at.index };
-  let seen = older ? storyMessage("seen-older", { ...about, ...older }) : undefined;
-  if (change.outcome === "ok" && change.completed <= read.invoked)
-    seen = storyMessage("seen-stale", { ...about, age: read.invoked - change.completed });
-  return { ...trail, clues: [...clues, ...former, ...trail.clues], seen, keys };
+  const answer = { host, key: lineage.place.key, shown: valueOfVersion(lineage, version) };
+  const isStale = change.outcome === "ok" && change.completed <= read.invoked;
+  const earlier = isStale || isTorn ? undefined : witness;
+  const seen: Fact | undefined = isStale
+    ? { kind: "seen-stale", ...answer, age: read.invoked - change.completed }
+    : earlier && { kind: "seen-older", ...answer, value: valueOfVersion(earlier.lineage, earlier.version) };
+  const missed = { change, witness: earlier?.at };
+  return { ...trail, clues: [...clues, ...former, ...trail.clues], seen, missed, keys };
 }
 
 /** @param other the key at which the same read includes the change */
-function explainTornRead(
-  run: ToldRun,
-  { read, lineage, version, change }: Lack,
-  other: Lineage,
-  about: Message["params"],
-) {
+function explainTornRead(run: ToldRun, { read, lineage, version, change }: Lack, other: Lineage): Trail | undefined {
   const stored = lineage.versionBy(change);
-  const params = { ...about, other: other.place.key };
+  const keys = { key: lineage.place.key, otherKey: other.place.key };
   if (stored === undefined) {
-    const record = other.versionBy(change)?.record;
-    const why = storyMessage("why-half-stored", { ...params, otherRecord: record?.index ?? -1 });
-    return { clues: changeClues(commandsIn(run.trace.records), [record]), why };
+    const clues = changeClues(commandsIn(run.trace.records), [other.versionBy(change)?.record]);
+    return { clues, why: { kind: "why-half-stored", ...keys } };
   }
   const { record, parent } = stored;
   const isKept = lineage.versions.some((each) => each.parent === stored) || lineage.versions.at(-1) === stored;
   if (parent !== version || !isKept || record === undefined || record.time < read.invoked) return undefined;
-  const why = storyMessage("why-torn", {
-    ...params,
-    value: valueOfVersion(lineage, stored),
-    storeRecord: record.index,
-  });
-  return { clues: storeClue(lineage, stored, Weight.ESSENTIAL), why };
+  return { clues: storeClue(lineage, stored, Weight.ESSENTIAL), why: { kind: "why-torn", ...keys } };
 }
 
 /** Returns the changes that a read lacks, although they were acknowledged or shown to another read before it began. */
@@ -253,16 +232,6 @@ function surplusIn(run: ToldRun, { at, lineage, version }: Sight): Trail | undef
     // Only a counter or a list shows a change twice. A register's value may be stored again for any reason.
     const isTwice = first !== each && space !== "register";
     if (!isTwice && operation.outcome !== "fail") continue;
-    const params = {
-      space,
-      key,
-      host: record.host,
-      code: operation.error ?? "",
-      value: valueOfVersion(lineage, each),
-      operation: operation.index,
-      storeRecord: record.index,
-      firstRecord: first?.record?.index ?? -1,
-    };
     const between = first === each || each.parent === first ? [] : storeClue(lineage, each.parent, Weight.IMPORTANT);
     // A client that tries again ends with another refusal than that of the request which was stored.
     const refusal = recordsIn(run, record.time, operation.returned?.time ?? 0).find(
@@ -279,7 +248,10 @@ function surplusIn(run: ToldRun, { at, lineage, version }: Sight): Trail | undef
         ...between,
         ...changeClues(commandsIn(run.trace.records), [first?.record, record]),
       ],
-      why: storyMessage(isTwice ? "why-twice" : "why-refused-but-stored", params),
+      why: isTwice
+        ? { kind: "why-twice", host: record.host, key, value: valueOfVersion(lineage, each) }
+        : { kind: "why-refused-but-stored", host: record.host, key, code: operation.error ?? "" },
+      missed: { change: operation },
       keys: [key],
     };
   }
@@ -317,19 +289,13 @@ function explainOverlap(
   const [first] = misses;
   if (first === undefined) return undefined;
   const { at, lineage, version, stored } = first;
-  const params = {
-    client: at.host,
-    ...lineage.place,
-    shown: valueOfVersion(lineage, version),
-    answerRecord: at.index,
-    storeRecord: stored.record?.index ?? -1,
-  };
+  const [shown, value] = [valueOfVersion(lineage, version), valueOfVersion(lineage, stored)];
   return {
     clues: [
       ...proofClues(run, proof),
       ...misses.flatMap((miss) => storeClue(miss.lineage, miss.stored, Weight.IMPORTANT)),
     ],
-    why: storyMessage("why-changed-meanwhile", { ...params, value: valueOfVersion(lineage, stored) }),
+    why: { kind: "why-changed-meanwhile", client: at.host, key: lineage.place.key, shown, value },
     keys: [...new Set(misses.map((miss) => miss.lineage.place.key))],
   };
 }
