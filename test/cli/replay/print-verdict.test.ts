@@ -116,3 +116,16 @@ test("a crash is said to leave the data unchecked only if the final reads did no
   const { tested } = await runOn(scripted(registers, { promises }), writing);
   expect(linesOf({ ...report, tested })[0]).toMatch(saying("data-is-broken"));
 });
+
+test("a replay names the faults of its plan that were withheld", async () => {
+  const wipe = {
+    at: 0,
+    lasts: 1,
+    duringWrite: false,
+    on: { role: "node", choice: 0 },
+    fault: { kind: "wipe" },
+  } as const;
+  const report = await runOn(scripted(registers), { ...plan, faults: [wipe] });
+  expect(report.faults.map(({ fate }) => fate)).toEqual(["withheld"]);
+  expect(linesOf(report).join(" ")).toMatch(saying("summary-withheld", { count: 1, all: 1 }));
+});

@@ -3,7 +3,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { legendOf } from "../../../explain/story/words/legend.ts";
 import { notesOf } from "../../../explain/story/words/notes.ts";
-import { plainMessage } from "../../../explain/story/words/plain-names.ts";
+import { word } from "../../../explain/story/words/word.ts";
 import { render, say } from "../../../messages/render.ts";
 import { InsidesRecorder } from "../../../explain/facts/insides-recorder.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
@@ -72,7 +72,7 @@ async function storyOf(key: string, searchEvents?: number, secondOp = "write") {
   const { report, trace } = await told(plan, undefined, topology);
   const runner = { drain: new NodeDrain(), searchEvents };
   const story = await storyOfRun({ topology, plan, report, trace }, report.findings[0], runner);
-  const steps = story.steps.map(({ message }) => render(plainMessage(story, message)));
+  const steps = story.steps.map(({ fact }) => render(word(fact, story)));
   return { plan, story, steps, notes: notesOf(story).map((note) => render(note)) };
 }
 
@@ -96,7 +96,7 @@ describe("the story of a user's design", () => {
     expect(render(legendOf(story))).toMatchInlineSnapshot(
       `"In the run, Alice is “writer”, Bob is “writer-1”, x is “k00”, 1 is “writer-1”, 2 is “writer-2”."`,
     );
-    expect(render(story.steps.at(-1).message)).toMatchInlineSnapshot(`"writer-1: read k00 → writer-1 from node-1"`);
+    expect(render(word(story.steps.at(-1).fact))).toMatchInlineSnapshot(`"writer-1: read k00 → writer-1 from node-1"`);
   });
 
   test(
