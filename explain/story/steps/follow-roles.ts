@@ -1,12 +1,13 @@
-import { storyMessage, Weight, clueAt, type Clue } from "../clues.ts";
+import { Weight, clueAt, type Clue } from "../clues.ts";
+import type { Fact } from "../fact.ts";
 import type { FieldChange } from "../../facts/field-history.ts";
 import { isLeading, isTakeover } from "../../facts/leaders.ts";
 import type { ToldRun } from "../told-run.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 
-export const leads = ({ after }: FieldChange): boolean => isLeading(after);
+const leads = ({ after }: FieldChange): boolean => isLeading(after);
 
-/** Returns the last changes of role between the first step and the marked one, including restarts into the same role. */
+/** Returns the last times between the first step and the marked one at which a node took the lead or gave it up. */
 export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], clues: readonly Clue[]): Clue[] {
   const steps = clues.filter(({ weight }) => weight >= Weight.IMPORTANT).map(({ record }) => record);
   const from = Math.min(...steps.map(({ event }) => event));
@@ -22,8 +23,10 @@ export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], cl
   const held = all.filter(({ after }) => after !== undefined && after !== "none");
   const formerOf = ({ host, event }: FieldChange) => held.findLast((each) => each.host === host && each.event < event);
   const changes = held.filter((change) => change.event >= from && formerOf(change) !== undefined);
-  const others = changes.filter((change) => !leads(change) && steps.some(({ host }) => host === change.host));
-  return [...changes.filter(leads).slice(-2), ...others.slice(-3)].flatMap((change): Clue | [] => {
+  const demotions = changes.filter(
+    (change) => !leads(change) && isLeading(formerOf(change)?.after) && steps.some(({ host }) => host === change.host),
+  );
+  return [...changes.filter(leads).slice(-2), ...demotions.slice(-2)].flatMap((change): Clue | [] => {
     const { host, event, after } = change;
     const since = formerOf(change)?.event ?? 0;
     const now = new Map(all.filter((each) => each.event <= event).map((each) => [each.host, each]));
@@ -37,17 +40,10 @@ export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], cl
     const own = trace.records.filter((each) => each.event === event);
     const record = own.find(isTakeover) ?? own.at(-1) ?? trace.records.find((each) => each.event > event);
     if (record === undefined || (leads(change) && isTold && rival === undefined)) return [];
-    const wasDown = all.some((each) => each.host === host && each.event > since && each.event < event && !each.after);
-    // A program that reports no role counts as a replica. Without a leader, that word would describe nothing in it.
-    const back = after === "replica" && !all.some(leads) ? "role-restarted" : "role-back";
-    const role = storyMessage(wasDown ? back : "role-taken", {
-      host,
-      role: String(after),
-      kernelEvent: event,
-      since,
-    });
-    const message = rival ? storyMessage("role-shared", { ...role.params, host: rival.host }, { taken: role }) : role;
-    const clue = { record, host, time: change.time, message, weight: Weight.IMPORTANT };
+    const isRestart = all.some((each) => each.host === host && each.event > since && each.event < event && !each.after);
+    const taken: Fact = { kind: "role-taken", host, role: String(after), isRestart };
+    const fact: Fact = rival ? { kind: "role-shared", event: taken, other: rival.host } : taken;
+    const clue = { record, host, time: change.time, fact, weight: Weight.IMPORTANT };
     return leads(change) ? { ...clue, weight: Weight.ESSENTIAL, act: change } : clue;
   });
 }

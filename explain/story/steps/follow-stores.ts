@@ -88,7 +88,9 @@ export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding
   const users = firstOfKinds(past.filter(isUsers)).filter((each) => !isOfWrite(each) && !isOfStore(run, each));
   const found = [...last.slice(0, 1), ...named.slice(0, 1), ...last.slice(1, 3), ...users];
   return firstOfKinds(found)
-    .filter((record) => !clues.some((clue) => clue.record === record && clue.message?.params["event.eventRecord"]))
+    .filter(
+      (record) => !clues.some((clue) => clue.record === record && clue.fact !== undefined && "event" in clue.fact),
+    )
     .slice(0, trail.why === undefined ? 4 : 3)
     .map((record, rank) => ({ record, weight: rank < 2 ? Weight.ESSENTIAL : Weight.IMPORTANT }));
 }

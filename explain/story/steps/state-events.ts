@@ -46,7 +46,7 @@ const ROUTINE = [
   "feature-refused",
 ] as const;
 
-/** Returns what the nodes traced about the things that a finding names, and else what they traced last. The latest is first. */
+/** Returns what the nodes traced about the things that a finding names, and what they traced last. The latest is first. */
 export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject): Clue[] {
   const past = recordsIn(run, 0, at.time);
   const commands = commandsIn(past);
@@ -79,11 +79,8 @@ export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject):
     ...past.filter((record) => isOwn(record) && mentions(record)),
   ];
   const recent = [...past.filter((record) => isOwn(record) && isOfDesign(record)), ...ofProcedures];
-  const clues = [
-    ...latestKinds(related, 6).map((record) => ({ record, weight: Weight.IMPORTANT })),
-    ...latestKinds(recent, 6).map((record, age) => ({ record, weight: age < 1 ? Weight.IMPORTANT : Weight.HELPFUL })),
-  ];
-  return clues.sort((a, b) => b.weight - a.weight || b.record.index - a.record.index);
+  const records = new Set([...latestKinds(related, 6), ...latestKinds(recent, 2)]);
+  return [...records].sort((a, b) => b.index - a.index).map((record) => ({ record, weight: Weight.IMPORTANT }));
 }
 
 /** Returns the last record of each kind on each replica, the latest first, so that a frequent kind hides no other. */

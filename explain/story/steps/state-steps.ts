@@ -1,19 +1,15 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { TraceValue } from "../../../host/trace.ts";
-import type { Finding } from "../../../runs/scenario.ts";
-import { shortened } from "../../../messages/format.ts";
-import { isMessageId } from "../../../messages/english.ts";
-import { printable } from "../../../messages/printable.ts";
-import { messageOf } from "../../wording/record-message.ts";
-import { listOf, storyMessage, type Clue, type Parts } from "../clues.ts";
+import { Weight, type Clue } from "../clues.ts";
+import { groupRecords } from "../on-the-way/occurrence.ts";
 import type { Moment } from "../../facts/cause-chain.ts";
 import { is, recordsIn } from "../../facts/events.ts";
 import type { FieldChange } from "../../facts/field-history.ts";
 import { isDown } from "../../facts/outages.ts";
-import { withoutServices } from "../../facts/traffic.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { FieldsChanged, State } from "../trails/facts.ts";
 
-/** Finds the fields that a finding has compared, and describes the steps that changed them. */
+/** Finds the fields that a finding has compared, and the steps that changed them. */
 
 /** What a finding about the state of nodes names. */
 export interface Subject {
@@ -24,15 +20,6 @@ export interface Subject {
   readonly at: Moment;
 }
 
-/** The changes of one node in one step. */
-interface StateStep extends Moment {
-  /** The most relevant first. */
-  readonly changes: readonly FieldChange[];
-  readonly isRestart: boolean;
-  /** Whether the finding reports the name or the value of one of the fields. */
-  readonly isPointed: boolean;
-}
-
 interface Change extends FieldChange {
   /** Whether `before` is the value that the field had when the node went down. */
   readonly isRestart: boolean;
@@ -41,93 +28,69 @@ interface Change extends FieldChange {
 /** Numbers up to this one occur in many fields, so they do not show which field a finding has compared. */
 const SMALL = 3;
 
+/** A story has at most this many steps in which fields change. */
+const MAX_CHANGES = 4;
+
 /** A step names at most this many fields. */
 const MAX_FIELDS = 3;
 
-/** Returns a finding's message. A user's invariant has no sentence of its own, so the nodes' states are added. */
-export function withStates(
+/** Returns the role of a node at a time, and its fields whose paths match. */
+export function stateAt(
   run: ToldRun,
-  { message: finding, time }: Finding,
   changes: readonly FieldChange[],
-): Message {
-  if (isMessageId(finding.id)) return finding;
-  const states = withoutServices(run.machines.nodes).map((host) => {
-    const own = changes.filter((change) => change.host === host && /^(role$|fields\.)/.test(change.path));
-    const values = [...new Map(own.map(({ path, after }) => [shortPath(path), after]))];
-    const state = values.flatMap(([name, value]) => (value === undefined ? [] : `${name}=${textOf(value)}`)).join(" ");
-    return state === "" ? describeAbsence(run, host, time) : storyMessage("state", { host, state });
-  });
-  const { invariant: _, ...fields } = finding.params;
-  return storyMessage(
-    "with-states",
-    { stateTime: time },
-    { finding: messageOf({ ...fields, kind: finding.id }), states: listOf(states) },
+  host: string,
+  time: number,
+  paths: RegExp,
+): State {
+  const now = new Map(changes.flatMap((change) => (change.host === host ? [[change.path, change.after]] : [])));
+  const role = now.get("core.role") ?? now.get("role");
+  const fields = [...now].flatMap(([path, value]) =>
+    value !== undefined && paths.test(path) ? { name: shortPath(path), value } : [],
   );
-}
-
-/** Describes a node without a state. It need not be down: it may still recover its data. */
-export function describeAbsence(run: Pick<ToldRun, "trace">, host: string, time: number): Message {
   const last = recordsIn(run, 0, time).findLast(
     (each) => each.host === host && (isDown(each) || is(each, "host-started")),
   );
-  return storyMessage(last === undefined || isDown(last) ? "is-down" : "reports-nothing", { host });
+  return {
+    kind: "state",
+    host,
+    isDown: last === undefined || isDown(last),
+    ...(role && { role: String(role) }),
+    fields,
+  };
 }
 
-/** Tells a step with its own node and time, since the last record of the trace may belong to an earlier step. */
-export function stateClue(run: ToldRun, step: StateStep, weight: number): Clue[] {
-  const { host, time, event, isRestart } = step;
-  const record = run.trace.records.findLast((each) => each.event <= event);
-  const message = storyMessage(isRestart ? "restarts" : "changes", {}, partsOfStateStep(step));
-  return record === undefined ? [] : [{ record, host, time, weight, message, act: step }];
-}
-
-function partsOfStateStep({ host, event, time, changes }: StateStep): Parts {
-  const step = { host, kernelEvent: event, stepTime: time };
-  const fields = changes.slice(0, MAX_FIELDS).map(({ path, before, after }) => {
-    const field = printable(shortPath(path));
-    const added = addedTo(before, after);
-    if (added !== undefined) return storyMessage("field-grew", { field, added, ...step });
-    return storyMessage(before === undefined ? "field-set" : "field-changed", {
-      field,
-      ...step,
-      before: textOf(before),
-      after: textOf(after),
-    });
-  });
-  const group = groupOf(changes[0]?.path ?? "");
-  const replica = group === undefined ? storyMessage("host", step) : storyMessage("host-in-group", { ...step, group });
-  return { replica, fields: listOf(fields) };
-}
-
-/** Returns what was appended to a list, such as one of files; undefined if the values are no such lists. */
-function addedTo(before: TraceValue, after: TraceValue): string | undefined {
-  const isLonger = typeof before === "string" && typeof after === "string" && /^[ ,]/.test(after.slice(before.length));
-  return isLonger && after.startsWith(before) ? after.slice(before.length + 1) : undefined;
-}
-
-/** Returns the steps that last changed the compared fields, the latest first. */
-export function stateSteps(subject: Subject, all: readonly FieldChange[]): StateStep[] {
+/** Returns the step after which the check failed, and the last ones that changed the compared fields, the latest first. */
+export function stateClues(run: ToldRun, subject: Subject, all: readonly FieldChange[]): Clue[] {
   const { hosts, group, at } = subject;
   const own = all.filter(({ host, path }) => hosts.includes(host) && [group, undefined].includes(groupOf(path)));
-  const histories = new Map<string, Change[]>();
-  for (const change of acrossRestarts(own)) {
-    const name = `${change.host} ${change.path}`;
-    histories.set(name, [...(histories.get(name) ?? []).slice(-1), change]);
-  }
   // Of a field that changed in the last step, it also matters where its former value came from.
-  const chosen = [...histories.values()].flatMap((history) => {
+  const chosen = groupRecords(acrossRestarts(own), ({ host, path }) => `${host} ${path}`).flatMap((history) => {
     const last = history.at(-1) as Change;
     const relevance = relevanceOf(last, subject);
-    const changes = last.event === at.event && relevance > 1 ? history : [last];
-    return relevance === 0 ? [] : changes.map((change) => ({ ...change, relevance }));
+    const count = last.event === at.event && relevance > 1 ? 2 : 1;
+    return relevance === 0 ? [] : history.slice(-count).map((change) => ({ ...change, relevance }));
   });
   chosen.sort((a, b) => b.event - a.event || b.relevance - a.relevance);
-  return [...new Set(chosen.map(({ event }) => event))].map((event) => {
-    const changes = chosen.filter((change) => change.event === event);
-    const { host, time, relevance, isRestart } = changes[0] as (typeof chosen)[number];
+  const steps = groupRecords(chosen, ({ host, event }) => `${host} ${event}`).slice(0, MAX_CHANGES);
+  return steps.flatMap((changes): Clue | [] => {
+    const { host, time, event, path, isRestart } = changes[0] as Change;
+    // The step may have left no record, so the clue has its own node and time.
+    const record = run.trace.records.findLast((each) => each.event <= event);
     // A design may report the same field in `fields` and for its invariants.
-    const distinct = new Map(changes.filter((each) => each.host === host).map((each) => [shortPath(each.path), each]));
-    return { host, event, time, changes: [...distinct.values()], isRestart, isPointed: relevance > 1 };
+    const distinct = new Map(changes.map((change) => [shortPath(change.path), change]));
+    const fields = [...distinct]
+      .slice(0, MAX_FIELDS)
+      .map(([name, { before, after }]) => ({ name, before, value: after }));
+    const fact: FieldsChanged = {
+      kind: "fields-changed",
+      host,
+      group: groupOf(path),
+      kernelEvent: event,
+      isRestart,
+      fields,
+    };
+    const weight = time === at.time ? Weight.ESSENTIAL : Weight.IMPORTANT;
+    return record === undefined ? [] : { record, host, time, weight, fact, act: { host, event, time } };
   });
 }
 
@@ -159,7 +122,7 @@ const UNTELLING =
 
 /**
  * Rates how likely it is that the finding has compared a field: 2 or more if it reports the field's name or value, 1
- * if the field is the role or changed in the last step, and else 0.
+ * if the field changed in the last step, and else 0.
  */
 function relevanceOf({ path, before, after, event, isRestart }: Change, { params, at }: Subject): number {
   if (UNTELLING.test(path)) return 0;
@@ -173,10 +136,7 @@ function relevanceOf({ path, before, after, event, isRestart }: Change, { params
   // Ignore a small number with which a field was only initialised.
   if (before === undefined && !isLast && typeof after === "number" && after <= SMALL) return 0;
   if (isNamed || hasValue) return Number(isNamed) + Number(isNamed && hasValue) + 2;
-  return (name === "role" && before !== undefined && before !== "none") ||
-    (isLast && (path.startsWith("fields.") || typeof after !== "number"))
-    ? 1
-    : 0;
+  return Number(isLast && (path.startsWith("fields.") || typeof after !== "number"));
 }
 
 function groupOf(path: string): number | undefined {
@@ -185,10 +145,6 @@ function groupOf(path: string): number | undefined {
 }
 
 /** Leaves out the parts of a path that only say where a design keeps the field. */
-export function shortPath(path: string): string {
-  return path.replace(/^(groups|ownerships)\.\d+\./, "").replace(/^(fields|core)\./, "");
-}
-
-export function textOf(value: TraceValue): string {
-  return value === undefined || value === "" ? "–" : printable(shortened(String(value)));
+function shortPath(path: string): string {
+  return path.replace(/^(groups|ownerships)\.\d+\./, "").replace(/^(fields|core)\.(configuration\.)*/, "");
 }

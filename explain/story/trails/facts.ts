@@ -1,6 +1,7 @@
 /** The facts about the values and states of nodes. */
+import type { TraceValue } from "../../../host/trace.ts";
 import type { Holding, Replica } from "../../facts/lineage.ts";
-import type { Fact, Reply } from "../fact.ts";
+import type { Content, EventFact, Fact, FactOf, Reply } from "../fact.ts";
 
 /** A replica's value of a key has changed. `isUndone` says that the new value is an older version than `before`. */
 export type Stored = Replica &
@@ -10,7 +11,24 @@ export type Stored = Replica &
 export type Differ = Replica &
   Readonly<{ kind: "differ"; other: string; key: string; value: string; otherValue: string; entry?: number }>;
 
+/** A field that a node reports, without the parts of its path that only say where a design keeps it. */
+export type Field = Readonly<{ name: string; value: TraceValue }>;
+
+/** Some fields have changed in the step `kernelEvent`. After a restart, `before` is from before the node went down. */
+export type FieldsChanged = Replica &
+  Readonly<{
+    kind: "fields-changed";
+    kernelEvent: number;
+    isRestart: boolean;
+    fields: readonly (Field & { readonly before: TraceValue })[];
+  }>;
+
+/** What a node reports. One that has no role need not be down: it may still recover its data. */
+export type State = Readonly<{ kind: "state"; host: string; isDown: boolean; role?: string; fields: readonly Field[] }>;
+
 export type StateFact =
+  | FieldsChanged
+  | State
   | Stored
   | Differ
   | Readonly<
@@ -18,6 +36,17 @@ export type StateFact =
       | { kind: "unsure"; event: Fact; code: string; problem: Reply | undefined }
       /** Another client asked for an equal change at the same time. */
       | { kind: "beside-equal"; event: Fact; client: string; key: string }
+      /** `areEqual` is false if the events are only of one kind, such as the timeouts of different entries. */
+      | { kind: "times"; event: EventFact; count: number; areEqual: boolean }
+      /** Without an `answer`, no message from `to` has arrived since the first of the requests. */
+      | { kind: "asks"; host: string; to: string; request: Content; count: number; answer: Content | undefined }
+      | { kind: "with-states"; event: FactOf<"reported">; states: readonly State[] }
+      | { kind: "role-taken"; host: string; role: string; isRestart: boolean }
+      /** `other` still has the leading role that the node of `event` takes. */
+      | { kind: "role-shared"; event: Fact; other: string }
+      | { kind: "observed-leader"; host: string; epoch: number }
+      | { kind: "observed-entry"; host: string; index: number; entry: string }
+      | { kind: "why-threw"; host: string; task: string; error: string; place: string | undefined }
       | { kind: "why-reordered"; host: string; other: string; key: string }
       /** A read has a change of several keys at `otherKey`, and lacks it at `key`. */
       | { kind: "why-torn" | "why-half-stored"; key: string; otherKey: string }

@@ -1,65 +1,43 @@
-import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { isTakeover } from "../../facts/leaders.ts";
-import { clueAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { clueAt, Weight, type Clue, type Trail } from "../clues.ts";
+import type { Fact } from "../fact.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
 import { hostOf } from "../../../topologies/raft/group/members.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
-import { stateClue, stateSteps, withStates } from "../steps/state-steps.ts";
+import { withoutServices } from "../../facts/traffic.ts";
+import { stateAt, stateClues } from "../steps/state-steps.ts";
 import { eventClues, setbackClues } from "../steps/state-events.ts";
 
 /** The most takeovers that a story shows between two entries. */
 const MAX_TAKEOVERS = 3;
-
-/** One of the two observations of a finding: a node led an epoch, or had committed an entry. */
-interface Observation {
-  readonly record: StoryRecord;
-  readonly message: Message;
-}
 
 /**
  * Follows a broken ready-made invariant: the two observations that contradict each other, and what led to each.
  * Returns undefined for any other finding, and if the trace lacks one of the observations.
  */
 export function followContradiction(run: ToldRun, finding: Finding): Trail | undefined {
-  const [first, second] = observationsOf(run, finding);
+  const { id, params } = finding.message;
+  const isOfLeaders = id === "invariant-two-primaries";
+  if (!isOfLeaders && id !== "invariant-two-entries" && id !== "invariant-entry-changed") return undefined;
+  const [epoch, index] = [Number(params["epoch"]), Number(params["index"])];
+  const shows = (record: StoryRecord): boolean =>
+    isOfLeaders
+      ? is(record, "epoch-began") && record.data.epoch === epoch
+      : is(record, "state-reported", "log-appended", "log-opened");
+  const observe = (host: string, time: number, entry: string): Clue | undefined => {
+    const record = recordsIn(run, time, time).findLast((each) => each.host === host && shows(each));
+    const fact: Fact = isOfLeaders
+      ? { kind: "observed-leader", host, epoch }
+      : { kind: "observed-entry", host, index, entry };
+    return record && { record, weight: Weight.ESSENTIAL, fact, act: record };
+  };
+  const first = observe(String(params["other"]), Number(params["otherTime"] ?? -1), String(params["otherEntry"]));
+  const second = observe(String(params["host"]), finding.time, String(params["entry"]));
   if (first === undefined || second === undefined) return undefined;
-  const { index } = finding.message.params;
-  return {
-    clues: [
-      { ...second, weight: Weight.ESSENTIAL, wrong: true, act: second.record },
-      { ...first, weight: Weight.ESSENTIAL, act: first.record },
-      ...(typeof index === "number" ? entryClues(run, index, first.record, second.record) : []),
-    ],
-    why: undefined,
-  };
-}
-
-/** Returns the earlier and the later observation that a finding states. */
-export function observationsOf(
-  run: Pick<ToldRun, "trace">,
-  { message: { id, params }, time }: Pick<Finding, "message" | "time">,
-): (Observation | undefined)[] {
-  const { host = "", other = "", otherTime, epoch = "", index = "", entry = "", otherEntry = "" } = params;
-  if (typeof otherTime !== "number") return [];
-  const observe = (at: number, message: Message, fits: (record: StoryRecord) => boolean): Observation | undefined => {
-    const record = recordsIn(run, at, at).findLast((each) => each.host === message.params["host"] && fits(each));
-    return record && { record, message };
-  };
-  if (id === "invariant-two-primaries") {
-    const begins = (record: StoryRecord): boolean => is(record, "epoch-began") && record.data.epoch === epoch;
-    return [
-      observe(otherTime, storyMessage("observed-leader", { host: other, epoch }), begins),
-      observe(time, storyMessage("observed-leader", { host, epoch }), begins),
-    ];
-  }
-  if (id !== "invariant-two-entries" && id !== "invariant-entry-changed") return [];
-  const commits = (record: StoryRecord): boolean => is(record, "state-reported", "log-appended", "log-opened");
-  return [
-    observe(otherTime, storyMessage("observed-entry", { host: other, index, entry: otherEntry }), commits),
-    observe(time, storyMessage("observed-entry", { host, index, entry }), commits),
-  ];
+  const between = isOfLeaders ? [] : entryClues(run, index, first.record, second.record);
+  return { clues: [{ ...second, wrong: true }, first, ...between], why: undefined };
 }
 
 /** Shows when the two nodes appended their entries, where a log lost that index, and who took over meanwhile. */
@@ -103,15 +81,18 @@ export async function followState(run: ToldRun, finding: Finding): Promise<Trail
     fields.findLast((change) => change.time === time && hosts.includes(change.host)) ??
     (record.time === time ? record : { host: hosts[0] ?? record.host, event: -1, time });
   const subject = { params, hosts, group, at };
-  const steps = stateSteps(subject, fields);
   const events = eventClues(run, subject);
-  const stateClues = steps.flatMap((step, age): Clue[] => {
-    // Skip an earlier change of state whose step also traced an event: "becomes leader of term 2" is easier to read.
-    if (step.time !== time && !step.isRestart && events.some((clue) => clue.record.event === step.event)) return [];
-    const weight =
-      step.time === time ? Weight.ESSENTIAL : step.isPointed && age < 4 ? Weight.IMPORTANT : Weight.BACKGROUND;
-    return stateClue(run, step, weight);
-  });
+  // Skip an earlier change of state whose step also traced an event: "becomes leader of term 2" is easier to read.
+  const changes = stateClues(run, subject, fields).filter(
+    ({ weight, fact, act }) =>
+      weight === Weight.ESSENTIAL ||
+      (fact?.kind === "fields-changed" && fact.isRestart) ||
+      !events.some((clue) => clue.record.event === act?.event),
+  );
+  const event = { kind: "reported", message: finding.message } as const;
+  const states = withoutServices(run.machines.nodes).map((host) => stateAt(run, fields, host, time, /^fields\./));
+  // Faultline's own invariants report the values that they have compared, which a user's need not do.
+  const isUsers = finding.kind === "invariant-broken" && !finding.message.id.startsWith("invariant-");
   const struck = hosts.length > 0 ? hosts : [at.host];
   const wrong: Clue = {
     // Among steps of the same time, the finding must come last.
@@ -120,16 +101,10 @@ export async function followState(run: ToldRun, finding: Finding): Promise<Trail
     time,
     weight: Weight.ESSENTIAL,
     wrong: true,
-    message: withStates(run, finding, fields),
+    fact: isUsers ? { kind: "with-states", event, states } : event,
   };
   return {
-    clues: [
-      wrong,
-      ...setbackClues(run, subject, struck),
-      ...events.filter(({ weight }) => weight === Weight.IMPORTANT),
-      ...stateClues,
-      ...events,
-    ],
+    clues: [wrong, ...setbackClues(run, subject, struck), ...events, ...changes],
     why: undefined,
     keys: params["key"] === undefined ? [] : [String(params["key"])],
   };
@@ -145,16 +120,13 @@ export async function followCrash(run: ToldRun, finding: Finding): Promise<Trail
     (each) => each.host === host && each.data.kind === "message-delivered",
   );
   const request = arrivalBehind(run.trace, crash) ?? arrivals.findLast(({ data }) => data.aboutType !== undefined);
-  const place = run.thrownAt;
+  const [task, error] = [String(message.params["task"]), String(message.params["error"])];
   return {
     clues: [
       { record: crash, weight: Weight.ESSENTIAL, wrong: true },
       ...clueAt(request, Weight.ESSENTIAL),
       ...clues.filter(({ wrong }) => wrong !== true),
     ],
-    why:
-      place === undefined
-        ? storyMessage("why-threw", message.params)
-        : storyMessage("why-threw-at", { ...message.params, place }),
+    why: { kind: "why-threw", host, task, error, place: run.thrownAt },
   };
 }

@@ -1,16 +1,15 @@
-import type { Message } from "../../../host/text/message.ts";
 import { isOfEngine } from "../../../engine/base/events.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { isRoutineMessage, withoutServices } from "../../facts/traffic.ts";
-import { nameMessageOf } from "../../wording/message-name.ts";
-import { clueAt, eventAt, listOf, readsTheSame, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { contentAt } from "../arrival.ts";
+import type { Fact } from "../fact.ts";
+import { clueAt, eventAt, isSameEvent, Weight, type Clue, type Trail } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { beginsWith, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { fieldOf, type FieldChange } from "../../facts/field-history.ts";
 import { isDown } from "../../facts/outages.ts";
 import { listEndsBeforeHangs, listHangs } from "../steps/program-steps.ts";
 import { latestKinds } from "../steps/state-events.ts";
-import { describeAbsence } from "../steps/state-steps.ts";
+import { stateAt } from "../steps/state-steps.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import { groupRecords } from "../on-the-way/occurrence.ts";
@@ -18,11 +17,8 @@ import { groupRecords } from "../on-the-way/occurrence.ts";
 /** Something that happens again and again. */
 interface Repetition {
   readonly record: StoryRecord;
-  readonly count: number;
-  /** The index of the first of them. */
-  readonly firstRecord: number;
-  /** Whether all of them read the same. Otherwise they are only of one kind, such as the timeouts of different entries. */
-  readonly areEqual: boolean;
+  /** All of them, of which `record` is the last. */
+  readonly group: readonly StoryRecord[];
 }
 
 /** What happens fewer times may be a part of an ordinary recovery. */
@@ -32,6 +28,9 @@ const MIN_REPETITIONS = 3;
 const UNANSWERED = 50_000_000;
 
 const MAX_WAITS = 3;
+
+/** The fields that show why a node does not lead or serve. */
+const STANDING = /^(fields\.(term|epoch|failed)|core\.(lastIndex|configuration\.configuration\.voters))$/;
 
 const FAILURE = /(failed|refused)$/;
 
@@ -92,17 +91,13 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
     stalled.filter((record) => isOfNodes(record) && record.time < finding.time - UNANSWERED),
     MIN_REPETITIONS,
   );
-  const all = repeated.flatMap((each) => {
-    const message = loopOf(run, each);
-    return message === undefined ? [] : { ...each, message };
-  });
-  // Keep one loop of each kind. Requests that are refused for lack of a leader are only a symptom, so they come last.
-  const kindOf = ({ record }: Repetition): string => `${record.data.kind} ${record.data.aboutType ?? ""}`;
-  const isEffect = ({ message }: { readonly message: Message }): number =>
-    Number(Object.values(message.params).some((value) => value === "not-leader" || value === "not-primary"));
-  const loops = all
-    .filter((each, at) => all.findIndex((other) => kindOf(other) === kindOf(each)) === at)
-    .sort((a, b) => isEffect(a) - isEffect(b))
+  // Keep one loop of each kind.
+  const loops = groupRecords(
+    repeated.flatMap((each) => loopClue(run, each) ?? []),
+    ({ record: { data } }) => `${data.kind} ${data.aboutType ?? ""}`,
+  )
+    .flatMap((alike) => alike.slice(0, 1))
+    .sort((a, b) => b.weight - a.weight)
     .slice(0, 2);
   // A failure or a full disk no longer counts if its node has restarted since.
   const isOvercome = ({ host, index, data }: StoryRecord): boolean =>
@@ -121,7 +116,8 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
   ).filter((record) => !loops.some((loop) => repetitionKey(loop.record) === repetitionKey(record)));
   const fields = await run.fieldsUntil(past.at(-1)?.event ?? 0);
   const others = withoutServices(nodes).filter((node) => !hangs.some(({ host }) => host === node));
-  const states = listOf(others.map((host) => standingOf(fields, host) ?? describeAbsence(run, host, at.time)));
+  const states = others.map((host) => stateAt(run, fields, host, at.time, STANDING));
+  const event = { kind: "reported", message: finding.message } as const;
   const isLockedOut = stalled.some(({ data }) => data.kind === "flock-failed");
   const lock = isLockedOut ? past.findLast(({ data }) => data.kind === "lock-taken") : undefined;
   // The newest waits are the innermost ones. The oldest may be those of tasks that are merely idle.
@@ -134,15 +130,12 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
       record: at,
       weight: Weight.ESSENTIAL,
       wrong: true,
-      message:
-        others.length === 0
-          ? finding.message
-          : storyMessage("with-states", { stateTime: at.time }, { finding: finding.message, states }),
+      fact: states.length === 0 ? event : { kind: "with-states", event, states },
     },
     ...listEndsBeforeHangs(past, hangs).map((record) => ({ record, weight: Weight.FIRST })),
     ...hangs.map((record) => ({ record, weight: Weight.ESSENTIAL })),
     ...clueAt(refusal?.record, Weight.ESSENTIAL, refusal && timesOf(refusal)),
-    ...loops.map(({ record, message }) => ({ record, weight: Weight.ESSENTIAL, message })),
+    ...loops,
     ...waits.map((record) => ({ record, weight: Weight.ESSENTIAL })),
     ...clueAt(lock, Weight.IMPORTANT),
     ...turns.map((record) => ({ record, weight: Weight.IMPORTANT })),
@@ -155,15 +148,16 @@ export async function followStall(run: ToldRun, finding: Finding): Promise<Trail
 
 /** Counts the records that are alike, and returns the last of each kind, the most frequent first. */
 function repetitionsIn(records: readonly StoryRecord[], min: number): Repetition[] {
-  const repetitions = groupRecords(records, repetitionKey).map((group): Repetition => {
-    const [first, record] = [group[0], group.at(-1)] as [StoryRecord, StoryRecord];
-    const areEqual = group.every((each) => readsTheSame(first, each));
-    return { record, count: group.length, firstRecord: first.index, areEqual };
-  });
+  const repetitions = groupRecords(records, repetitionKey).map((group) => ({
+    record: group.at(-1) as StoryRecord,
+    group,
+  }));
   // A failure says more than an attempt, and a request more than the change of role that goes with it.
   const rank = ({ record: { data } }: Repetition): number =>
     FAILURE.test(data.kind) ? 2 : Number(data.kind === "message-sent");
-  return repetitions.filter(({ count }) => count >= min).sort((a, b) => rank(b) - rank(a) || b.count - a.count);
+  return repetitions
+    .filter(({ group }) => group.length >= min)
+    .sort((a, b) => rank(b) - rank(a) || b.group.length - a.group.length);
 }
 
 /** Records with the same key are attempts at the same thing. */
@@ -173,15 +167,20 @@ function repetitionKey({ host, data }: StoryRecord): string {
   return [actor, kind, aboutType, aboutEntries === 0, decision, outcome, to, code, node, cause].join(" ");
 }
 
-function timesOf({ record, count, firstRecord, areEqual }: Repetition): Message {
-  const [event, params] = [eventAt(record), { count, firstRecord, eventRecord: record.index }];
-  return count === 1 ? event : storyMessage(areEqual ? "times" : "times-alike", params, { event });
+function timesOf({ record, group }: Repetition): Fact {
+  const [event, areEqual] = [eventAt(record), group.every((each) => isSameEvent(record, each))];
+  return group.length === 1 ? event : { kind: "times", event, count: group.length, areEqual };
 }
 
-/** Describes a repetition, and for a request what the other node answered. Returns undefined for a part of a healthy exchange. */
-function loopOf(run: ToldRun, repetition: Repetition): Message | undefined {
-  const { record, count, firstRecord } = repetition;
-  if (record.data.kind !== "message-sent") return timesOf(repetition);
+/** Tells a repetition, and for a request what the other node answered. Returns undefined for a part of a healthy exchange. */
+function loopClue(run: ToldRun, repetition: Repetition): Clue | undefined {
+  const { record, group } = repetition;
+  // What is refused for lack of a leader is only a symptom.
+  const toClue = (fact: Fact, { data } = record): Clue => {
+    const isSymptom = Object.values(data).some((value) => value === "not-leader" || value === "not-primary");
+    return { record, fact, weight: isSymptom ? Weight.IMPORTANT : Weight.ESSENTIAL };
+  };
+  if (record.data.kind !== "message-sent") return toClue(timesOf(repetition));
   if ("outcome" in record.data || String(record.data.aboutType).startsWith("ack")) return undefined;
   const [host, to] = [record.host, record.data.to];
   const answer = recordsIn(run, record.time, Infinity).find(
@@ -191,41 +190,13 @@ function loopOf(run: ToldRun, repetition: Repetition): Message | undefined {
       each.data.to === host &&
       arrivalBehind(run.trace, each)?.data.number === record.data.number,
   );
-  const name = nameMessageOf(record.data);
-  const params = { host, to, count, firstRecord, eventRecord: record.index };
+  const asks = { kind: "asks", host, to, request: contentAt(run, record), count: group.length } as const;
+  if (answer?.data.outcome === "refused")
+    return toClue({ ...asks, answer: contentAt(run, answer), evidence: [answer.index] }, answer);
+  if (answer !== undefined) return undefined;
   // Say that the node asks in vain only if the peer sent it nothing, since an answer may not have been recognized.
-  const hasHeard = (each: StoryRecord): boolean =>
-    each.host === host && each.index > firstRecord && isHeard(each) && each.data.from === to;
-  if (answer === undefined)
-    return run.trace.records.some(hasHeard) ? timesOf(repetition) : storyMessage("asks-in-vain", params, { name });
-  if (answer.data.outcome !== "refused") return undefined;
-  return storyMessage("asks", { ...params, answerRecord: answer.index }, { name, answer: nameMessageOf(answer.data) });
-}
-
-/** Says what role a node has, and in which term or epoch; undefined if it reports no state. */
-function standingOf(fields: readonly FieldChange[], host: string): Message | undefined {
-  const [role, inRaft, term, epoch, last, failed, voters] = (
-    [
-      "role",
-      "core.role",
-      "fields.term",
-      "fields.epoch",
-      "core.lastIndex",
-      "fields.failed",
-      "core.configuration.configuration.voters",
-    ] as const
-  ).map((path) => fieldOf(fields, host, path));
-  if (role === undefined) return undefined;
-  if (failed === true || role === "none") return storyMessage(failed === true ? "has-failed" : "has-no-role", { host });
-  const params = {
-    host,
-    role: String(inRaft ?? role),
-    number: Number((last === undefined ? epoch : term) ?? 0),
-    last: Number(last ?? 0),
-    voters: String(voters ?? ""),
-  };
-  return storyMessage(
-    last !== undefined ? "role-in-term" : typeof epoch === "number" ? "role-in-epoch" : "role",
-    params,
-  );
+  const hasHeard = run.trace.records
+    .slice(group[0]?.index)
+    .some((each) => each.host === host && isHeard(each) && each.data.from === to);
+  return toClue(hasHeard ? timesOf(repetition) : { ...asks, answer: undefined });
 }
