@@ -15,6 +15,7 @@ import { InsidesRecorder } from "../facts/insides-recorder.ts";
 import { is, type StoryTrace } from "../facts/events.ts";
 import { FieldHistory } from "../facts/field-history.ts";
 import { findSharedEpoch, listEpochs } from "../facts/leaders.ts";
+import { AS_TRACED, messageOf } from "../wording/record-message.ts";
 import { machinesOf } from "../facts/machines.ts";
 import {
   findAddedHarm,
@@ -157,6 +158,7 @@ export function toldRunOf(traced: TracedRun, runner: RerunOptions): ToldRun {
       contents ??= new ContentIndex(trace.records, trace instanceof RunRecorder ? trace.contentsOf(report) : []);
       return contents.of(index);
     },
+    isUsersEvent: ({ data, incarnation }) => incarnation > 0 && messageOf(data).id === AS_TRACED,
     fieldsUntil: (event, only) => fieldsUntil(traced, Math.min(event, report.events), runner, only),
     async sampledUntil(last) {
       if (trace instanceof RunRecorder && trace.isSampled) return trace;

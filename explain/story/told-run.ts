@@ -35,6 +35,8 @@ export interface ToldRun extends TracedFacts, MessageFacts {
   readonly faults: readonly FaultReport[];
   /** The fault that takes the primary away, if the story is about that hazard. It gets a step even if it is not needed. */
   readonly hazardFault?: FaultReport | undefined;
+  /** Whether a node has traced an event that Faultline does not know, such as one of a user's design. */
+  isUsersEvent(record: StoryRecord): boolean;
   /** Returns how the nodes' states changed up to a kernel event. Anything but the roles may need a further run. */
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;
   /** Returns the samples of the nodes' logs and databases, at least up to a kernel event. */

@@ -6,7 +6,6 @@ import { is, recordsIn, type RecordOf, type StoryRecord } from "../../facts/even
 import type { ToldRun } from "../told-run.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { AS_TRACED, messageOf } from "../../wording/record-message.ts";
 import { isRead } from "../../contents/shown-operations.ts";
 
 const MAX_STORES = 4;
@@ -61,7 +60,6 @@ const PASSIVE = /^(proposal applied|read-index reached|file obsolete)$| (held|op
 /** A user's event may have a key that is no string. */
 const keysIn = ({ data }: StoryRecord): string[] => [data.key ?? data.keys].join().match(/[^\s,:#]+/g) ?? [];
 const kindOf = ({ data }: StoryRecord): string => [data.kind, data.decision, data.outcome, data.command].join();
-const isUsers = ({ data, incarnation }: StoryRecord): boolean => incarnation > 0 && messageOf(data).id === AS_TRACED;
 
 /** Returns the decisions, and the events of a user's design, from which the marked step of a trail follows. Each kind comes once. */
 export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding, trail: Trail): Clue[] {
@@ -69,7 +67,9 @@ export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding
   const at = clues.find(({ wrong }) => wrong)?.record;
   if (at === undefined) return [];
   const isTelling = (record: StoryRecord): boolean =>
-    (is(record, "decided") ? !PASSIVE.test(`${record.data.decision} ${record.data.outcome}`) : isUsers(record)) &&
+    (is(record, "decided")
+      ? !PASSIVE.test(`${record.data.decision} ${record.data.outcome}`)
+      : run.isUsersEvent(record)) &&
     (params["group"] === undefined || [params["group"], undefined].includes(record.data.group)) &&
     (keys.length === 0 || keysIn(record).length === 0 || keysIn(record).some((key) => keys.includes(key)));
   const last = chainBehind(run.trace, at).filter((each) => isTelling(each) && !isOfStore(run, each));
@@ -85,7 +85,9 @@ export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding
   const isOfWrite = (record: StoryRecord): boolean =>
     keysIn(record).length > 0 &&
     chainBehind(run.trace, record).some((each) => is(each, "client-invoked") && !isRead(each.data.op));
-  const users = firstOfKinds(past.filter(isUsers)).filter((each) => !isOfWrite(each) && !isOfStore(run, each));
+  const users = firstOfKinds(past.filter((each) => run.isUsersEvent(each))).filter(
+    (each) => !isOfWrite(each) && !isOfStore(run, each),
+  );
   const found = [...last.slice(0, 1), ...named.slice(0, 1), ...last.slice(1, 3), ...users];
   return firstOfKinds(found)
     .filter(
@@ -102,5 +104,7 @@ function firstOfKinds(records: readonly StoryRecord[]): StoryRecord[] {
 /** Whether a user's event reports a store of a key. Only the store has the value, which tells two writes apart. */
 function isOfStore(run: ToldRun, record: StoryRecord): boolean {
   const isStore = (each: StoryRecord): boolean => each.host === record.host && is(each, "key-stored");
-  return isUsers(record) && keysIn(record).length > 0 && recordsIn(run, record.time, record.time).some(isStore);
+  return (
+    run.isUsersEvent(record) && keysIn(record).length > 0 && recordsIn(run, record.time, record.time).some(isStore)
+  );
 }

@@ -1,157 +1,90 @@
-import { word } from "../../../explain/story/words/word.ts";
-import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { nestedIn, render } from "../../../messages/render.ts";
-import type { Story } from "../../../explain/story/story.ts";
+/** Checks the facts of a story against the records of its run. It shares no code with the trails that find them. */
+import { isDeepStrictEqual } from "node:util";
+import type { StoryRecord } from "../../../explain/facts/events.ts";
+import { listParts, type Fact, type FactOf } from "../../../explain/story/fact.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
-import { clientsOf, lanesOf } from "../../../runs/plans/machine-names.ts";
-import { runPlanOn } from "../../../runs/run.ts";
-import type { RaftNodeState } from "../../../topologies/raft/node.ts";
-import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
-import { pattern, saying } from "../../support/saying.ts";
+import type { Story, StoryStep } from "../../../explain/story/story.ts";
+import { untrueFields } from "./untrue-fields.ts";
 import { untrueOutcome } from "./untrue-outcome.ts";
 
-const VALUE = /\[[^\]]*\]|[\w~/-]+/;
-const ASSIGNMENT = { key: /(?<key>\S+)/, value: pattern`(?<value>${VALUE})` };
-const STORING = { ...ASSIGNMENT, host: /(?<host>[^\s:]+)/ };
-const STORES = [
-  saying("story-stored", { ...STORING, replica: "story-host" }),
-  saying("story-stored", { ...STORING, replica: "story-host-in-group" }),
-  ...(["story-event", "story-event-in-group"] as const).flatMap((id) =>
-    ["trace-key-stored", "trace-key-stored-for"].map((event) => saying(id, { ...STORING, event })),
-  ),
-].map((sentence) => pattern`^${sentence}`);
-const LACKS = pattern`${saying("story-without", { missed: "story-assignment", ...ASSIGNMENT })}$`;
-const APPLIED = pattern`, ${saying("story-cluster-holders", { hosts: /(node-\d(?:, node-\d)*)/, state: "story-cluster-had-applied" })}`;
-const DIFFERS = saying("story-differ", {
-  ...STORING,
-  other: /(?<other>\S+)/,
-  otherValue: pattern`(?<otherValue>${VALUE})`,
-});
+/** Where a fact is told: in a step, in a message that caused a step, or in the cause of the marked step. */
+interface Place {
+  readonly run: TracedRun;
+  readonly record: StoryRecord;
+  /** The records up to the time of the step. */
+  readonly past: readonly StoryRecord[];
+}
 
-/**
- * Checks a story against its run, and returns what is wrong with it. It reads the English sentences, as a person would, and
- * shares no code with what tells them.
- */
-export async function untruths(story: Story, run: TracedRun): Promise<string[]> {
-  const { records } = run.trace;
-  const machines = [...lanesOf(run.topology, run.plan), ...clientsOf(run.plan)];
-  const wrong: string[] = [];
-  const check = (isTrue: boolean, what: string): void => void (isTrue || wrong.push(what));
-  const why = render(word(story.why));
-  const texts = story.steps.map(({ fact }) => render(word(fact)));
-  // Machines may be called after their roles, and "an operator" or "is now primary" names none of them.
-  const ROLES = /\b(?:an?|the|is|now|as) (?:operator|primary)(?![\w-])/gi;
-  for (const word of [...texts, why]
-    .join(" ")
-    .replaceAll(ROLES, "")
-    .split(/[\s,:.()]+/)) {
-    if (machines.includes(word)) check(story.machines.includes(word), `${word} has no column`);
-  }
-  const stores = records.filter(({ data }) => /^key-(stored|replayed)$/.test(data.kind));
-  const storesOf = (host: string, key: string, until = Infinity) =>
-    stores.filter((each) => each.host === host && each.data["key"] === key && each.time <= until);
-  // A long list is shown by its end.
-  const shows = (value: unknown, shown: string): boolean =>
-    shown.startsWith("[") ? String(value).endsWith(shown.replaceAll(/^\[(… )?|\]$/g, "")) : value === shown;
-
-  const fields: Field[] = [];
-  // oxlint-disable-next-line complexity
-  story.steps.forEach(({ record: index, time, hosts }, at) => {
-    const [record, text] = [records[index], texts[at]];
-    // A step that has left no record lies next to the record that stands for it.
-    const isNear = (records[index - 1]?.time ?? 0) <= time && time <= (records[index + 1]?.time ?? Infinity);
-    check(isNear && time >= (story.steps[at - 1]?.time ?? 0), `step ${at + 1} is out of place`);
-    check(
-      hosts.every((host) => story.machines.includes(host) || host === "" || host.startsWith("operator")),
-      `a host of step ${at + 1} has no column`,
+const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Place) => boolean } = {
+  event: ({ hosts, data }, { run }) => {
+    const records = run.trace.records as StoryRecord[];
+    const { time } = records.find((each) => each.data === data && hosts.includes(each.host)) ?? {};
+    return hosts.every((host) =>
+      records.some((each) => each.time === time && each.host === host && each.data.kind === data.kind),
     );
-    const { host, key, value } = STORES.map((sentence) => sentence.exec(text)).find(Boolean)?.groups ?? {};
-    if (host !== undefined)
-      check(record.host === host && record.data["key"] === key && shows(record.data["value"], value), text);
-    const { key: lacked, value: lackedValue } = LACKS.exec(text)?.groups ?? {};
-    const isWiped = records
-      .slice(storesOf(record.host, lacked, time).at(-1)?.index ?? index, index)
-      .some((each) => each.host === "disk" && each.data.kind === "fault-began" && each.data["fault"] === "wipe");
-    if (lacked !== undefined && !story.copies && !isWiped && record.data["group"] === undefined)
-      check(
-        !shows(storesOf(record.host, lacked, time).at(-1)?.data["value"], lackedValue) ||
-          lackedValue === "nothing" ||
-          /^\d+$/.test(lackedValue),
-        text,
-      );
-    const { host: one, key: differing, value: own, other, otherValue: others } = DIFFERS.exec(text)?.groups ?? {};
-    for (const [node, has] of one === undefined
-      ? []
-      : [
-          [one, own],
-          [other, others],
-        ])
-      check(has === "nothing" || storesOf(node, differing).some(({ data }) => shows(data["value"], has)), text);
-    if (word(story.steps[at].fact).id !== "story-changes") return;
-    const { params } = nestedIn(word(story.steps[at].fact).params, "replica");
-    const group = params["replica"] === "story-host-in-group" ? String(params["group"]) : undefined;
-    for (const [, name, after] of text.matchAll(
-      /\b(term|commit|applied|epoch|flushed|vote) (?:\S+ →|=) ([\w-]+)(?=,|$)/g,
-    ))
-      if (!text.includes(`.${name} `))
-        fields.push({
-          host: hosts[0],
-          group,
-          name,
-          after,
-          event: Number(word(story.steps[at].fact).params["replica.kernelEvent"]),
-          text,
-        });
-  });
-  // A node that is said to have applied a value must have stored it.
-  const { key, value } = (
-    story.why.id === "story-why-clock-stopped" ? nestedIn(story.why.params, "why") : word(story.why)
-  ).params;
-  if (story.cause?.kind === "read-without" && pattern`^${VALUE}$`.test(String(value)) && value !== "nothing") {
-    const until = story.steps.find((step) => step.wrong).time;
-    for (const holder of APPLIED.exec(why)?.[1].split(", ") ?? [])
-      check(
-        storesOf(holder, String(key), until).some(({ data }) => shows(data["value"], String(value))),
-        `${holder}: ${why}`,
-      );
-  }
-  return [...wrong, ...untrueOutcome(story, run), ...(await untrueFields(fields, run))];
+  },
+  received: ({ host, from, age, content }, { past }) => {
+    const arrival = past.find(({ data }) => data === content.data);
+    const sending = past.find(({ data }) => data.kind === "message-sent" && data.number === arrival?.data.number);
+    return arrival?.host === host && sending?.host === from && arrival.time - sending.time === age;
+  },
+  answer: ({ host, data }, { record }) =>
+    record.host === host && isDeepStrictEqual({ ...data, node: "" }, { ...record.data, node: "" }),
+  stored: ({ host, key, value, before }, { record, past, run }) =>
+    record.host === host &&
+    (record.data.key === undefined || (record.data.key === key && shows(record.data.value, value))) &&
+    [value, before].every((each) => hasExisted(run, past, key, each)),
+  differ: ({ key, value, otherValue }, { past, run }) =>
+    value !== otherValue && [value, otherValue].every((each) => hasExisted(run, past, key, each)),
+  times: ({ event, count }, { past }) => past.filter(({ data }) => data.kind === event.data.kind).length >= count,
+  asks: ({ host, to, count }, { past }) =>
+    past.filter((each) => each.host === host && each.data.kind === "message-sent" && each.data.to === to).length >=
+    count,
+  "seen-stale": ({ key, age }, { run: { report } }) => {
+    const changes = report.operations.filter(({ readOnly, outcome }) => !readOnly && outcome === "ok");
+    const reads = report.operations.filter((each) => each.key === key || each.op !== "read");
+    const invocations = new Set(reads.map(({ invoked }) => invoked));
+    return age >= 0 && changes.some(({ completed }) => invocations.has(completed + age));
+  },
+  "why-twice": ({ host, key, value }, { past }) =>
+    past.some((each) => each.host === host && each.data.key === key && shows(each.data.value, value)),
+};
+
+/** A long list is shown by its end. */
+function shows(value: unknown, shown: string): boolean {
+  return shown.startsWith("[") ? String(value).endsWith(shown.replaceAll(/^\[(… )?|\]$/g, "")) : value === shown;
 }
 
-interface Field {
-  readonly host: string;
-  readonly group: string | undefined;
-  readonly name: string;
-  readonly after: string;
-  /** The field has the value in this kernel event, or before the node traces anything else. */
-  readonly event: number;
-  readonly text: string;
-}
-
-/** Repeats the run, and looks at the nodes themselves. */
-async function untrueFields(fields: readonly Field[], { topology, plan, trace }: TracedRun): Promise<string[]> {
-  if (fields.length === 0) return [];
-  const ends = fields.map(
-    ({ host, event }) => trace.records.find((each) => each.host === host && each.event > event)?.event ?? event + 1_000,
+/** Whether a node has stored a value, or the key had it from the start. */
+function hasExisted({ report }: TracedRun, past: readonly StoryRecord[], key: string, value: string): boolean {
+  return (
+    value === "nothing" ||
+    report.operations.some(({ by, input }) => by === "preparation" && input === value) ||
+    past.some(({ data }) => /^key-(stored|replayed)$/.test(data.kind) && data.key === key && shows(data.value, value))
   );
-  const seen = new Set<Field>();
-  let now = 0;
-  await runPlanOn(topology, plan, {
-    drain: new NodeDrain(),
-    answersOnly: true,
-    maxEvents: Math.max(...ends) + 1,
-    onEvent: (event) => void (now = event),
-    onStep: (inspect) => {
-      fields.forEach((field, at) => {
-        if (now < field.event || now >= ends[at]) return;
-        const node = inspect().get(field.host) as ShardedNodeState | undefined;
-        const state = (field.group === undefined ? node : node?.groups.get(Number(field.group))) as
-          | RaftNodeState
-          | undefined;
-        if ([state?.fields[field.name], state?.core?.[field.name as "term"]].map(String).includes(field.after))
-          seen.add(field);
-      });
-    },
+}
+
+/** Returns what is wrong with a story. */
+export async function untruths(story: Story, run: TracedRun): Promise<string[]> {
+  const { steps, why, machines, facts = [] } = story;
+  const records = run.trace.records as StoryRecord[];
+  const untrueAt = (fact: Fact, { record, time }: Pick<StoryStep, "record" | "time">): string[] => {
+    const place = { run, record: records[record], past: records.filter((each) => each.time <= time) };
+    const untrue = listParts(fact).filter((part) => CHECKS[part.kind]?.(part as never, place) === false);
+    return untrue.map((part) => JSON.stringify(part));
+  };
+  const ofSteps = steps.flatMap((step, at) => {
+    const { record, time, hosts, fact, causes = [] } = step;
+    // A step that has left no record lies next to the record that stands for it.
+    const isNear = (records[record - 1]?.time ?? 0) <= time && time <= (records[record + 1]?.time ?? Infinity);
+    const unlisted = hosts.filter((host) => !machines.includes(host) && host !== "" && !host.startsWith("operator"));
+    return [
+      ...(isNear && time >= (steps[at - 1]?.time ?? 0) ? [] : [`step ${at + 1} is out of place`]),
+      ...unlisted.map((host) => `${host} has no column`),
+      ...[fact, ...causes.map((cause) => cause.fact)].flatMap((each) => untrueAt(each, step)),
+    ];
   });
-  return fields.filter((field) => !seen.has(field)).map(({ name, text }) => `${name} in: ${text}`);
+  const end = { record: steps.at(-1)?.record ?? 0, time: Infinity };
+  const ofCause = [why, ...facts].flatMap((fact) => untrueAt(fact, end));
+  return [...ofSteps, ...ofCause, ...untrueOutcome(story, run), ...(await untrueFields(story, run))];
 }

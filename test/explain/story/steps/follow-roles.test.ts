@@ -4,9 +4,9 @@ import { roleClues } from "../../../../explain/story/steps/follow-roles.ts";
 import { traceOf } from "../../support/trace-of.ts";
 
 test.each([
-  ["replica", "story-role-restarted", { host: "app" }],
-  ["leader", "story-role-back", { host: "app", role: "replica" }],
-])("beside a %s, the restart of a program is told as: %s", (otherRole, id, params) => {
+  ["leader", [{ fact: { kind: "role-taken", host: "app", role: "leader", isRestart: true } }]],
+  ["replica", []],
+])("the restart of a node gets a step only if it leads again: %s", (role, clues) => {
   const records = traceOf([
     ["db", "host-started", {}],
     ["app", "host-started", {}],
@@ -14,12 +14,11 @@ test.each([
     ["app", "host-started", {}],
     ["app", "program-ended", {}],
   ]);
-  const roles = [otherRole, "replica", undefined, "replica"];
+  const roles = ["replica", role, undefined, role];
   const fields = roles.map((after, event) => ({ event, time: event, host: records[event].host, path: "role", after }));
-  const clues = [
+  const around = [
     { record: records[2], weight: Weight.ESSENTIAL },
     { record: records[4], weight: Weight.ESSENTIAL, wrong: true },
   ];
-  const told = roleClues({ trace: { records } }, fields, clues);
-  expect(told).toMatchObject([{ message: { id, params } }]);
+  expect(roleClues({ trace: { records } }, fields, around)).toMatchObject(clues);
 });

@@ -5,7 +5,7 @@ import { membersAgree } from "../../../../topologies/raft/checks/core-invariants
 import { raftReadIndex } from "../../../../topologies/raft/raft.ts";
 import type { StepWatch } from "../../../../topologies/definition/step-invariant.ts";
 import type { Topology } from "../../../../topologies/definition/topology.ts";
-import { planOf, told } from "../told.ts";
+import { listFacts, planOf, told } from "../told.ts";
 
 test(
   "a timer that breaks a rule and traces nothing is told at its own time, and no message is blamed",
@@ -22,23 +22,28 @@ test(
       nodes.get("node-2")?.fields["expired"] ? { kind: "late" } : undefined;
     const invariants = [{ name: "in-time", watch: () => ({ check }) }];
     const topology = { ...raftReadIndex, tracesChanges: false, startNode, invariants };
-    const { story, text, finding } = await told(
+    const { story, finding } = await told(
       { ...planOf("register", topology.id, 1), faults: [] },
       "invariant-broken",
       topology,
     );
-    expect(text).toContain("node-2: expired false → true");
+    const fields = [{ name: "expired", before: false, value: true }];
+    expect(story.steps.at(-2).fact).toMatchObject({ kind: "fields-changed", host: "node-2", fields });
     expect(story.steps.at(-2).causes).toBeUndefined();
     expect(story.steps.slice(-2).map(({ time }) => time)).toEqual([finding.time, finding.time]);
   },
 );
 
-test("every step is proved if a node restores a field before it traces anything", { tags: ["slow"] }, async () => {
-  const plan = planOf("power-losses", "raft:read-index+RF-25", 2);
-  const settings = { ...plan.cluster.settings, electionTicks: 23 };
-  const { story } = await told({ ...plan, cluster: { ...plan.cluster, settings } });
-  expect(story.omitted).toEqual([]);
-});
+test(
+  "changes of fields are true to the run if a node restores a field before it traces anything",
+  { tags: ["slow"] },
+  async () => {
+    const plan = planOf("power-losses", "raft:read-index+RF-25", 2);
+    const settings = { ...plan.cluster.settings, electionTicks: 23 };
+    const { story } = await told({ ...plan, cluster: { ...plan.cluster, settings } });
+    expect(listFacts(story)).toContainEqual(expect.objectContaining({ kind: "fields-changed" }));
+  },
+);
 
 test("nodes that disagree about the members are told with both lists", () => {
   const cores = [["a", "b"], ["b"]].map((voters) => ({
