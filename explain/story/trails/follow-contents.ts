@@ -1,6 +1,6 @@
 import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { clueAt, Weight, type Clue, type Trail } from "../clues.ts";
+import { clueAt, Weight, type Trail } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import {
   ancestorsOf,
