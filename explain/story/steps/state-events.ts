@@ -1,7 +1,7 @@
 import { isOfEngine } from "../../../engine/base/events.ts";
 import { Weight, type Clue } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
-import { beginsWith, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { beginsWith, findBeginning, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { commandsIn, isCommand } from "./shard-steps.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Subject } from "./state-steps.ts";
@@ -78,8 +78,11 @@ export function eventClues(run: ToldRun, { params, hosts, group, at }: Subject):
     ...commands.filter((command) => mentions(command) && !isRetry(command)),
     ...past.filter((record) => isOwn(record) && mentions(record)),
   ];
-  const recent = [...past.filter((record) => isOwn(record) && isOfDesign(record)), ...ofProcedures];
-  const records = new Set([...latestKinds(related, 6), ...latestKinds(recent, 2)]);
+  // What the nodes did to start the cluster is no cause, unless the finding is about that time.
+  const beginning = findBeginning(run);
+  const since = past.slice(beginning < past.length ? beginning : 0);
+  const recent = [...since.filter((record) => isOwn(record) && isOfDesign(record)), ...ofProcedures];
+  const records = new Set([...latestKinds(related, 6), ...latestKinds(recent, 3)]);
   return [...records].sort((a, b) => b.index - a.index).map((record) => ({ record, weight: Weight.IMPORTANT }));
 }
 

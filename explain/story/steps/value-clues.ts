@@ -1,10 +1,10 @@
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { findClientProblem } from "../answering-node.ts";
-import { clueAt, endOf, eventAt, factOf, type Clue } from "../clues.ts";
+import { clueAt, endOf, eventAt, type Clue } from "../clues.ts";
 import { recordsIn } from "../../facts/events.ts";
 import { ancestorsOf, type Holding, type Lineage, type Version } from "../../facts/lineage.ts";
-import { effectsOf, isAt, shownValue } from "../../facts/observations.ts";
+import { shownValue } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
 
 export function valueOfVersion({ place }: Lineage, { value }: Version): string {
@@ -40,32 +40,4 @@ export function operationClue(run: ToldRun, operation: RecordedOperation, weight
     code: error,
     problem: findClientProblem(run, end),
   });
-}
-
-/**
- * Returns the clue of the operation that a version of a key is put down to. A store does not name its operation, so if another
- * one with the same effect was under way, the clue says so.
- */
-export function originClue(
-  run: ToldRun,
-  lineage: Lineage,
-  change: RecordedOperation,
-  weight: number,
-  until: number,
-): Clue[] {
-  const clues = operationClue(run, change, weight, until);
-  const { record: store, parent, value = "" } = lineage.versionBy(change) ?? {};
-  if (store === undefined || parent === undefined) return clues;
-  const rival = lineage.changes.find(
-    (each) =>
-      each !== change &&
-      each.outcome !== "fail" &&
-      each.invoked <= Math.min(store.time, change.completed) &&
-      (each.returned?.time ?? Infinity) > change.invoked &&
-      effectsOf(each).some((effect) => isAt(effect, lineage.place) && effect.explains(parent.value, value)),
-  );
-  const call = rival && traceOfCall(rival, recordsIn(run, rival.invoked, rival.invoked));
-  if (call === undefined) return clues;
-  const equal = { client: call.host, key: lineage.place.key, evidence: [call.index] };
-  return clues.map((clue) => ({ ...clue, fact: { kind: "beside-equal", event: factOf(clue), ...equal } }));
 }

@@ -34,8 +34,6 @@ export type StateFact =
   | Readonly<
       /** The outcome of a call is unknown. */
       | { kind: "unsure"; event: Fact; code: string; problem: Reply | undefined }
-      /** Another client asked for an equal change at the same time. */
-      | { kind: "beside-equal"; event: Fact; client: string; key: string }
       /** `areEqual` is false if the events are only of one kind, such as the timeouts of different entries. */
       | { kind: "times"; event: EventFact; count: number; areEqual: boolean }
       /** Without an `answer`, no message from `to` has arrived since the first of the requests. */

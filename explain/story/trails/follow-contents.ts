@@ -15,7 +15,7 @@ import { appliedPath } from "../../facts/field-history.ts";
 import { followVersions } from "../missed/applied-source.ts";
 import { isSameValue, type QualifiedKey } from "../../facts/observations.ts";
 import { lastRecord, type ToldRun } from "../told-run.ts";
-import { originClue, holdingClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
+import { holdingClue, operationClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
 import type { Differ } from "./facts.ts";
 
 /** One of two replicas that should be equal, at the record at which it was compared. */
@@ -123,7 +123,7 @@ async function explainDivergence(
     missed: trail.why && { change },
     clues: [
       ...trail.clues,
-      ...originClue(run, lineage, change, Weight.HELPFUL, at.time),
+      ...operationClue(run, change, Weight.HELPFUL, at.time),
       ...clueAt(rejoined, Weight.ESSENTIAL),
     ],
   };

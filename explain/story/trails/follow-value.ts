@@ -10,7 +10,7 @@ import { effectsOf, isAt, observationsOf, type QualifiedKey } from "../../facts/
 import { findOldRead, findRefusedOrigin, listOrigins, valueReadBy } from "./old-read.ts";
 import type { ToldRun } from "../told-run.ts";
 import { changeClues, commandsIn } from "../steps/shard-steps.ts";
-import { originClue, operationClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
+import { operationClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
 import type { Fact } from "../fact.ts";
 
 /** The version of a key that an operation has read. */
@@ -145,7 +145,7 @@ async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
   const keys = [...new Set([lineage, witness?.lineage ?? lineage].map(({ place }) => place.key))];
   const clues = [
     { record: at, weight: Weight.ESSENTIAL, wrong: true },
-    ...originClue(run, witness?.lineage ?? lineage, change, witness ? Weight.HELPFUL : Weight.ESSENTIAL, at.time),
+    ...operationClue(run, change, witness ? Weight.HELPFUL : Weight.ESSENTIAL, at.time),
     ...(isTorn
       ? storeClue(witness.lineage, witness.lineage.versionBy(change), Weight.ESSENTIAL)
       : clueAt(witness?.at, Weight.ESSENTIAL)),
@@ -159,7 +159,7 @@ async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
     : await followSamples(run, { read, write: change, witness: miss.witness });
   const trail = sampled ?? (await followVersions(run, { ...miss, reply: exchangeOf(run, read)?.reply }));
   // The write whose value the read has returned instead.
-  const former = version.operation ? originClue(run, lineage, version.operation, Weight.HELPFUL, at.time) : [];
+  const former = version.operation ? operationClue(run, version.operation, Weight.HELPFUL, at.time) : [];
   const answer = { host, key: lineage.place.key, shown: valueOfVersion(lineage, version) };
   const isStale = change.outcome === "ok" && change.completed <= read.invoked;
   const earlier = isStale || isTorn ? undefined : witness;
@@ -242,7 +242,7 @@ function surplusIn(run: ToldRun, { at, lineage, version }: Sight): Trail | undef
       clues: [
         { record: at, weight: Weight.ESSENTIAL, wrong: true },
         ...clueAt(refusal, Weight.ESSENTIAL).map((clue) => ({ ...clue, act: refusal })),
-        ...originClue(run, lineage, operation, Weight.ESSENTIAL, at.time),
+        ...operationClue(run, operation, Weight.ESSENTIAL, at.time),
         ...storeClue(lineage, first, Weight.ESSENTIAL),
         ...storeClue(lineage, each, Weight.ESSENTIAL),
         ...between,
