@@ -1,7 +1,7 @@
-import { plainMessage } from "../explain/story/words/plain-names.ts";
+import type { Part } from "../explain/story/words/phrase.ts";
+import { word } from "../explain/story/words/word.ts";
 import type { Interleaving, StatementRow } from "../explain/story/statements/interleave.ts";
 import type { Story } from "../explain/story/story.ts";
-import type { Message } from "../host/text/message.ts";
 import { printable } from "../messages/printable.ts";
 import type { StatementDetail } from "./fit-story.ts";
 import { displayWidth, fit, printWrapped, wrap, type Terminal } from "./terminal.ts";
@@ -17,10 +17,10 @@ export function printStatements(out: Terminal, story: Story, detail: StatementDe
     printWrapped(out, `  ${out.say("statements-all-omitted", { count })}`, "    ", out.dim);
   if (rows.length > 0 || edges.length > 0) out.write("\n");
   if (rows.length > 0) {
-    printWrapped(out, `  ${out.render(caption)}`, "    ");
+    printWrapped(out, `  ${describe(story, caption, out)}`, "    ");
     for (const row of rows) printRow(out, story, interleaving, row, detail);
     const legend = columns.flatMap(({ label, source, operation }) =>
-      operation === undefined ? label + out.colon + out.render(source) : [],
+      operation === undefined ? label + out.colon + describe(story, source, out) : [],
     );
     const notes = [...legend, ...(count > 0 ? [out.say("statements-omitted", { count })] : [])];
     if (notes.length > 0) printWrapped(out, `  ${notes.join(" · ")}`, "    ", out.dim);
@@ -35,7 +35,11 @@ export function statementLines(story: Story, out: Terminal): string[] {
   const rows = selectRows(interleaving, "whole").map(
     (row) => `${interleaving.columns[row.column]?.label}${out.colon}${splitRow(story, row, out).join(" ").trim()}`,
   );
-  return [...(rows.length > 0 ? [out.render(interleaving.caption)] : []), ...rows, ...listEdgeLines(story, out)];
+  return [
+    ...(rows.length > 0 ? [describe(story, interleaving.caption, out)] : []),
+    ...rows,
+    ...listEdgeLines(story, out),
+  ];
 }
 
 /** Without any statement, the rows would only repeat the steps. */
@@ -73,13 +77,13 @@ function printRow(out: Terminal, story: Story, { columns }: Interleaving, row: S
 
 function splitRow(
   story: Story,
-  { text, ends: word = "", result, remark }: StatementRow,
+  { text, ends = "", result, remark }: StatementRow,
   out: Terminal,
 ): [text: string, outcome: string] {
   const words = remark && describe(story, remark, out);
   if (text === undefined && result === undefined) return [words ?? "", ""];
   const outcome = [result === undefined ? [] : `→ ${printable(result)}`, words === undefined ? [] : `(${words})`];
-  return [printable(text ?? out.say("statements-ends", { word })), outcome.flat().join(" ")];
+  return [printable(text ?? out.say("statements-ends", { word: ends })), outcome.flat().join(" ")];
 }
 
 function listEdgeLines(story: Story, out: Terminal): string[] {
@@ -93,6 +97,6 @@ function listEdgeLines(story: Story, out: Terminal): string[] {
   );
 }
 
-function describe(story: Story, message: Message, out: Terminal): string {
-  return printable(out.render(plainMessage(story, message)));
+function describe(story: Story, part: Part, out: Terminal): string {
+  return printable(out.render(word(part, story)));
 }

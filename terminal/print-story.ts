@@ -19,6 +19,7 @@ import { fitStory, selectAll, type Excerpt } from "./fit-story.ts";
 import { paintOfSeverity } from "./print-data.ts";
 import { printStatements, statementLines } from "./print-statements.ts";
 import { countLines, fit, wrap, printWrapped, type Terminal } from "./terminal.ts";
+import { printable } from "../messages/printable.ts";
 
 /** The numbers of the rows of a sequence that was printed above the story. */
 export interface StoryRows {
@@ -100,7 +101,7 @@ function printSteps(out: Terminal, story: Story, excerpt: Excerpt, rows: StoryRo
 }
 
 function listLogLines({ log = [] }: StoryStep, { sentenceLines }: Excerpt, out: Terminal): readonly string[] {
-  if (sentenceLines === Infinity || log.length <= 1) return log;
+  if (sentenceLines === Infinity || log.length <= 1) return log.map((line) => printable(line));
   return [out.say("story-note-log-lines", { count: log.length })];
 }
 

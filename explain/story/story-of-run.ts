@@ -152,7 +152,6 @@ export function toldRunOf(traced: TracedRun, runner: RerunOptions): ToldRun {
     databaseConnections: trace instanceof RunRecorder ? trace.observer.statements.connections : undefined,
     operations: report.operations,
     machines,
-    firstStartSyncedAt: plan.disks.syncsFirstStart === true ? report.faultsFrom : undefined,
     faults: report.faults,
     contentOf({ index }) {
       contents ??= new ContentIndex(trace.records, trace instanceof RunRecorder ? trace.contentsOf(report) : []);

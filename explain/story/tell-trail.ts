@@ -89,7 +89,7 @@ export async function tellTrail(subject: Subject, found: Trail): Promise<Body> {
     ...story,
     ...(interleaving ? { interleaving, steps: labelSteps(run, steps, interleaving) } : { steps }),
     faults: focused.summary,
-    claim: story.explained && files?.why === undefined ? trail.claim : undefined,
+    claim: story.explained && (files?.why ?? files?.damage) === undefined ? trail.claim : undefined,
   };
 }
 
@@ -124,12 +124,13 @@ function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMis
   return isMissed && why === undefined && (run.fileEdits?.length ?? 0) > 0;
 }
 
-/** An experiment's cause goes before any other. Without one, the facts about the files tell the first damage. */
-function addFiles({ finding }: Subject, trail: Trail, { why, facts }: FilesTrail, isMissed: boolean): Trail {
-  if (why === undefined) return { ...trail, facts: [...facts, ...(trail.facts ?? [])] };
+/** An experiment's cause goes before any other, and then the damage that a node has done to its own files. */
+function addFiles({ finding }: Subject, trail: Trail, files: FilesTrail, isMissed: boolean): Trail {
+  const why = files.why ?? files.damage;
+  if (why === undefined) return { ...trail, facts: [...files.facts, ...(trail.facts ?? [])] };
   // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
   const symptom = isMissed && trail.seen === undefined ? [reportedBy(finding)] : [];
-  return { ...trail, why, cause: { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };
+  return { ...trail, why, cause: files.why && { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };
 }
 
 /** Among clues of equal weight, the earlier ones in this list get the room. */

@@ -30,8 +30,6 @@ export interface ToldRun extends TracedFacts, MessageFacts {
   readonly fileEdits?: readonly FileEdit[] | undefined;
   /** The statements that programs have sent over the network; undefined if contents were not recorded. */
   readonly databaseConnections?: readonly DatabaseConnection[] | undefined;
-  /** When Faultline made the files of the first start durable; undefined if it did not. */
-  readonly firstStartSyncedAt?: number | undefined;
   readonly faults: readonly FaultReport[];
   /** The fault that takes the primary away, if the story is about that hazard. It gets a step even if it is not needed. */
   readonly hazardFault?: FaultReport | undefined;

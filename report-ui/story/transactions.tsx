@@ -1,8 +1,8 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import { plainMessage } from "../../explain/story/words/plain-names.ts";
+import type { Part } from "../../explain/story/words/phrase.ts";
+import { word } from "../../explain/story/words/word.ts";
 import type { Interleaving, StatementRow } from "../../explain/story/statements/interleave.ts";
 import type { Story } from "../../explain/story/story.ts";
-import type { Message } from "../../host/text/message.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { printable } from "../../messages/printable.ts";
 import { usePage } from "../shell/page.ts";
@@ -18,11 +18,11 @@ interface Props {
 export function Transactions({ story, interleaving }: Props) {
   const page = usePage();
   const { caption, columns, rows, edges } = interleaving;
-  const tell = (message: Message): string => page.words(plainMessage(story, message));
+  const tell = (part: Part): string => page.words(word(part, story));
   const labelOf = (row: number): string => columns[rows[row]?.column ?? -1]?.label ?? "";
   return (
     <section class="transactions" aria-label={page.say("statements-title")}>
-      <p class="transactions-caption">{page.words(caption)}</p>
+      <p class="transactions-caption">{tell(caption)}</p>
       <div class="transactions-scroll" tabIndex={0} role="group" aria-label={page.say("statements-title")}>
         <div class="transactions-sheet" style={{ "--columns": columns.length }}>
           <table>
@@ -72,13 +72,13 @@ export function Transactions({ story, interleaving }: Props) {
   );
 }
 
-function Statement({ row, tell }: { readonly row: StatementRow; readonly tell: (message: Message) => string }) {
+function Statement({ row, tell }: { readonly row: StatementRow; readonly tell: (part: Part) => string }) {
   const page = usePage();
-  const { text, ends: word, result, remark, weight } = row;
+  const { text, ends, result, remark, weight } = row;
   return (
     <div class="statement" data-weight={weight}>
       {text !== undefined && <code>{printable(text)}</code>}
-      {word !== undefined && printable(page.say("statements-ends", { word }))}{" "}
+      {ends !== undefined && printable(page.say("statements-ends", { word: ends }))}{" "}
       {result !== undefined && <samp>→ {printable(result)}</samp>} {remark !== undefined && <i>{tell(remark)}</i>}
     </div>
   );
@@ -94,7 +94,7 @@ function EdgeLabel({ story, interleaving, row, column }: Props & { readonly row:
   const [one = "", other = ""] = [columns[source]?.label, columns[column]?.label];
   return (
     <p class="edge-label" data-edge={edges.indexOf(edge) % 2} data-side={column < source ? "right" : "left"}>
-      {page.say(`statements-arrow-${edge.relation}`, { ...plainMessage(story, edge.message).params, one, other })}
+      {page.say(`statements-arrow-${edge.relation}`, { ...word(edge.message, story).params, one, other })}
     </p>
   );
 }

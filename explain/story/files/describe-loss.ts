@@ -2,12 +2,9 @@
  * Tells a loss that an experiment has proved to matter: the call that was undone, the first thing that relied on that
  * call, and what became of its sync.
  */
-import type { Message } from "../../../host/text/message.ts";
-import { checkedMessage, type IdAfter, type MessageId } from "../../../messages/english.ts";
 import type { Loss } from "../../experiments/losses.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import {
-  changes,
   extentOf,
   isDataCall,
   isFileCall,
@@ -20,7 +17,7 @@ import { isDown } from "../../facts/outages.ts";
 import { clueAt, Weight, type Clue } from "../clues.ts";
 import { tellLosses } from "./lost-files.ts";
 import type { ToldRun } from "../told-run.ts";
-import { findOwnCall, findReliance, type Reliance, type UndoneCall } from "./find-reliance.ts";
+import { findOwnCall, findReliance, type RelianceAt, type UndoneCall } from "./find-reliance.ts";
 import {
   callClue,
   describeGivingUp,
@@ -30,6 +27,7 @@ import {
   showsService,
   type StoredChange,
 } from "./stored-change.ts";
+import type { Reliance, SyncFate, Unsynced } from "./facts.ts";
 
 const MAX_EFFECTS = 2;
 const MAX_OTHER_CALLS = 2;
@@ -37,10 +35,8 @@ const MAX_OTHER_CALLS = 2;
 export interface ToldLoss {
   readonly loss: Loss;
   readonly call: StoryRecord;
-  readonly sentences: readonly Message[];
+  readonly fact: Unsynced;
   readonly clues: readonly Clue[];
-  /** Whether nothing is known to have relied on the call, so that the sentences blame how the node dealt with the loss. */
-  readonly blamesRecovery: boolean;
 }
 
 /** @param witness the answer of a read that has shown the change, if that proves it instead of an acknowledgement */
@@ -50,25 +46,27 @@ export function describeLoss(run: ToldRun, loss: Loss, change?: StoredChange, wi
   const { call } = undone;
   const reliance = findReliance(undone, witness);
   const attempt = findSyncAttempt(undone);
-  const params = {
+  const sync = describeSync(undone, attempt);
+  const isTorn = reliance === undefined && isStillAtWrite(undone, sync);
+  const fact: Unsynced = {
+    kind: "unsynced",
     host: at.host,
     key: change?.key ?? "",
+    call: classifyCall(call),
     path: showPath(run, listChangedNames(call)[0] ?? call.data.path),
-    undone: nameCall(call),
-    ...("folder" in unit
-      ? { target: "loss-target-folder", folder: showPath(run, unit.folder) }
-      : { target: "loss-target-file" }),
+    folder: "folder" in unit ? showPath(run, unit.folder) : undefined,
+    sync,
+    reliance: reliance && describeReliance(run, reliance),
+    torn: isTorn ? loss.unsynced.length : undefined,
+    isWrittenBehind: (change?.copies ?? []).some(
+      ({ file, written, position }) =>
+        file.host === at.host &&
+        file.inode === call.data.inode &&
+        written > at.index &&
+        position >= extentOf(call).from,
+    ),
   };
-  // No sync can repair calls that come in the wrong order, so none is called missing.
-  const isOutOfOrder = reliance?.how === "gave-up-first" && attempt === undefined;
-  const sync = isOutOfOrder ? checkedMessage("loss-unfinished", params) : describeSync(undone, attempt, params);
-  return {
-    loss,
-    call,
-    sentences: reliance ? [describeReliance(run, reliance, params), sync] : describeRecovery(undone, sync, params),
-    clues: listClues(undone, attempt, reliance),
-    blamesRecovery: reliance === undefined,
-  };
+  return { loss, call, fact, clues: listClues(undone, attempt, reliance) };
 }
 
 /** Chooses the call of the change itself, or else the first lost write, or the last lost change of a name. */
@@ -82,17 +80,14 @@ function chooseCall(run: ToldRun, loss: Loss, change: StoredChange | undefined):
   return { run, loss, change, call, before, after, renames: "inode" in unit ? listRenames(call, after) : [] };
 }
 
-function nameCall(call: StoryRecord): MessageId {
-  if (isDataCall(call)) return is(call, "file-written") ? "loss-undone-write" : "loss-undone-size";
-  return is(call, "file-unlinked", "directory-removed") ? "loss-undone-removal" : "loss-undone-name";
+function classifyCall(call: StoryRecord): Unsynced["call"] {
+  if (isDataCall(call)) return is(call, "file-written") ? "write" : "size";
+  return is(call, "file-unlinked", "directory-removed") ? "removal" : "name";
 }
 
-function describeReliance(run: ToldRun, { how, record }: Reliance, params: Message["params"]): Message {
-  const id = `loss-relied-${how}` as const;
-  if (how === "gave-up" || how === "gave-up-first")
-    return checkedMessage(id, { ...params, ...describeGivingUp(run, record) });
-  if (how !== "renamed" && how !== "named") return checkedMessage(id, params);
-  return checkedMessage(id, { ...params, former: showPath(run, record.data.path), to: showPath(run, record.data.to) });
+function describeReliance(run: ToldRun, { how, record }: RelianceAt): Reliance {
+  if (how === "gave-up" || how === "gave-up-first") return { how, act: describeGivingUp(run, record) };
+  return how === "renamed" ? { how, newPath: showPath(run, record.data.to) } : { how };
 }
 
 /** Finds the first sync of the call's file or folder that ended after the call, in whatever way. */
@@ -104,58 +99,31 @@ function findSyncAttempt({ loss: { at, unit }, call, after, renames }: UndoneCal
   return after.find((record) => syncs(record, unit) || (isInVain(record) && paths.includes(record.data.path)));
 }
 
-function describeSync(undone: UndoneCall, attempt: StoryRecord | undefined, params: Message["params"]): Message {
-  const { loss, call, before } = undone;
-  const say = (how: IdAfter<"loss-sync-">, more: Message["params"] = {}): Message =>
-    checkedMessage(`loss-sync-${how}`, { ...params, ...more });
-  if (attempt === undefined) {
-    if (before.some((record) => syncs(record, loss.unit))) return say("not-again");
-    return say(hasDataOfFirstStart(undone) ? "only-first-start" : "never");
-  }
+function describeSync({ loss, call }: UndoneCall, attempt: StoryRecord | undefined): SyncFate {
+  if (attempt === undefined) return { how: "none" };
   if (is(attempt, "range-synced")) {
     const [synced, written] = [extentOf(attempt), extentOf(call)];
-    return say("short", { first: synced.from, last: synced.to - 1, start: written.from, end: written.to - 1 });
+    return { how: "short", first: synced.from, last: synced.to - 1, start: written.from, end: written.to - 1 };
   }
-  if (is(attempt, "sync-interrupted")) return say(attempt.time === loss.at.time ? "under-way" : "interrupted");
-  if (is(attempt, "sync-lied")) return say("lied");
-  if (isSync(attempt)) return say("early");
-  return say(attempt === loss.at ? "dropped" : "failed", { code: String(attempt.data.code) });
-}
-
-/** Whether the file has data that is durable only because Faultline has synced the first start. */
-function hasDataOfFirstStart({ run: { firstStartSyncedAt }, loss: { unit }, call, before }: UndoneCall): boolean {
-  if (firstStartSyncedAt === undefined || call.time < firstStartSyncedAt || !("inode" in unit)) return false;
-  return before.some((record) => record.time <= firstStartSyncedAt && changes(record, unit));
+  if (is(attempt, "sync-interrupted")) return { how: attempt.time === loss.at.time ? "under-way" : "interrupted" };
+  if (is(attempt, "sync-lied")) return { how: "lied" };
+  if (isSync(attempt)) return { how: "early" };
+  return { how: attempt === loss.at ? "dropped" : "failed", code: String(attempt.data.code) };
 }
 
 /** A power loss can tear any write before its sync has ended, so no sync is missing if the node was still at that write. */
-function describeRecovery(undone: UndoneCall, sync: Message, params: Message["params"]): Message[] {
-  const { run, loss, change, call, after } = undone;
-  const { at, unsynced } = loss;
-  const say = (id: IdAfter<"loss-">): Message => checkedMessage(`loss-${id}`, { ...params, count: unsynced.length });
+function isStillAtWrite({ run, loss: { at, unsynced }, call, after }: UndoneCall, sync: SyncFate): boolean {
   const waiting = run.operations.filter(
     ({ readOnly, invoked, returned }) => !readOnly && invoked <= at.time && (returned?.time ?? Infinity) >= call.time,
   );
   const answers = waiting.filter(({ outcome }) => outcome === "ok").flatMap((each) => findAnswer(run, each) ?? []);
   const hasAnswered = answers.some(({ index }) => call.index < index && index < at.index);
   const hasGoneOn = hasAnswered || after.some((record) => isFileCall(record) && !unsynced.includes(record));
-  const isInSync = sync.id === "loss-sync-under-way";
-  const isUnsynced = ["loss-sync-never", "loss-sync-only-first-start", "loss-sync-not-again"].includes(sync.id);
-  const isOfUnsyncedChange = isUnsynced && waiting.some(({ invoked }) => invoked <= call.time);
-  const isBehind = (change?.copies ?? []).some(
-    ({ file, written, position }) =>
-      file.host === at.host && file.inode === call.data.inode && written > at.index && position >= extentOf(call).from,
-  );
-  const behind = isBehind ? [say("written-behind")] : [];
-  if (is(call, "file-written") && (isInSync || isOfUnsyncedChange) && !hasGoneOn) {
-    const order = unsynced.length > 1 ? [say("any-order")] : [];
-    return [say(isInSync ? "torn-in-sync" : "torn-before-sync"), ...order, say("torn-not-coped"), ...behind];
-  }
-  const answered = hasAnswered && isOfUnsyncedChange ? [say("answered-meanwhile")] : [];
-  return [say(is(at, "sync-failed") ? "never-durable" : "unfinished"), sync, ...answered, say("not-coped"), ...behind];
+  const isBeforeSync = sync.how === "none" && waiting.some(({ invoked }) => invoked <= call.time);
+  return is(call, "file-written") && (sync.how === "under-way" || isBeforeSync) && !hasGoneOn;
 }
 
-function listClues(undone: UndoneCall, attempt: StoryRecord | undefined, reliance: Reliance | undefined): Clue[] {
+function listClues(undone: UndoneCall, attempt: StoryRecord | undefined, reliance: RelianceAt | undefined): Clue[] {
   const { run, loss, change, call } = undone;
   const effects = loss.effects.slice(0, MAX_EFFECTS);
   const [written] = change === undefined ? [] : listWrites(run, change, call.host);
@@ -173,7 +141,7 @@ function listClues(undone: UndoneCall, attempt: StoryRecord | undefined, relianc
  * Returns the calls around the undone one that show a wrong order: a sync that came before it, a sync of another file,
  * a restart, and what the node changed while the call was not durable.
  */
-function listNeighbours({ loss, change, call, before, after }: UndoneCall, reliance?: Reliance): StoryRecord[] {
+function listNeighbours({ loss, change, call, before, after }: UndoneCall, reliance?: RelianceAt): StoryRecord[] {
   const since = change?.operation.invoked ?? (reliance === undefined ? Infinity : 0);
   const early = before.findLast((record) => syncs(record, loss.unit) && record.time >= since);
   // What a node did in later work is unrelated to a call on which nothing is known to rely.

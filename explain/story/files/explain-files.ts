@@ -1,6 +1,4 @@
 /** Finds out by experiments whether a finding comes from data that a user's code had not made durable in its own files. */
-import type { Message } from "../../../host/text/message.ts";
-import { checkedMessage } from "../../../messages/english.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { Finding } from "../../../runs/scenario.ts";
@@ -8,14 +6,16 @@ import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
 import { findCulprits, type ProvenLosses } from "../../experiments/find-culprits.ts";
 import { listLosses, type Loss } from "../../experiments/losses.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
-import { isDown } from "../../facts/outages.ts";
 import { findNodeOf } from "../answering-node.ts";
-import { endOf, joinSentences, storyMessage, Weight, type Clue } from "../clues.ts";
+import { endOf, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { describeLoss, type ToldLoss } from "./describe-loss.ts";
 import { findOwnCall } from "./find-reliance.ts";
-import { listFacts } from "./recorded-facts.ts";
-import { findStoredChange, listWrites, showPath, tellReturnedCopy, type StoredChange } from "./stored-change.ts";
+import { findDamage } from "./find-damage.ts";
+import { findStoredChange, listReturnedWrites, listWrites, showPath, type StoredChange } from "./stored-change.ts";
+import type { Fact } from "../fact.ts";
+import type { Damage, Experiment } from "./facts.ts";
+import { isDown } from "../../facts/outages.ts";
 
 /** How many losses of one node have steps. "Why" tells the first, and its sentence about the experiment names all. */
 const MAX_TOLD = 2;
@@ -23,8 +23,10 @@ const MAX_TOLD = 2;
 export interface FilesTrail {
   readonly clues: readonly Clue[];
   /** Present only if an experiment has proved it. */
-  readonly why: Message | undefined;
-  readonly facts: readonly Message[];
+  readonly why: Fact | undefined;
+  /** What the only node has done to its files, if that accounts for the finding and no loss of unsynced data does. */
+  readonly damage?: Damage;
+  readonly facts: readonly Fact[];
   /** What the program's other steps must weigh to be told too. Its log may say why it has discarded data. */
   readonly leastWeight?: number;
 }
@@ -62,13 +64,13 @@ export async function explainFiles(run: ToldRun, subject: Subject): Promise<File
   if (guess === undefined) {
     // A file can lose what no traced call has written, such as a punched hole. Nothing is ruled out then.
     const hasLost = past.some((record) => is(record, ...FILE_LOSSES) && mayMatter(inquiry, { at: record }));
-    return tellFacts(inquiry, needsCrash(inquiry) && !hasLost ? storyMessage("experiment-needless") : undefined);
+    return tellFacts(inquiry, hasLost ? undefined : { kind: "experiment", outcome: "needless" });
   }
   const culprits = await findCulprits(losses, guess, (experiment) => run.experiment(experiment, finding, missed));
   if (culprits.found === "losses") return tellCulprits(inquiry, culprits);
-  if (culprits.found === "nothing") return tellFacts(inquiry, storyMessage("experiment-recurs"));
+  if (culprits.found === "nothing") return tellFacts(inquiry, { kind: "experiment", outcome: "recurs" });
   const suspect = describeLoss(run, guess, change, witness);
-  return tellFacts(inquiry, storyMessage(`experiment-${culprits.found}`), suspect.clues);
+  return tellFacts(inquiry, { kind: "experiment", outcome: culprits.found }, suspect.clues);
 }
 
 /**
@@ -86,35 +88,32 @@ function mayMatter({ run, past, change }: Inquiry, { at }: Pick<Loss, "at">): bo
   );
 }
 
-/** Whether a reader would suspect a sync: a node went down before the data was wrong, or before it failed to start. */
-function needsCrash({ past, end, finding, change }: Inquiry): boolean {
+/** Returns the crashes after which the data was wrong, or after which a node failed to start. */
+function listCrashes({ past, end, finding, change }: Inquiry): StoryRecord[] {
   const since = change?.operation.invoked ?? past.findLast((record) => is(record, "node-ready"))?.time ?? 0;
   const isOfData = change === undefined && propertiesOf(finding.kind).harms !== undefined;
-  return past.some((record) => isDown(record) && record.time < end.time && (isOfData || record.time >= since));
+  return past.filter((record) => isDown(record) && record.time < end.time && (isOfData || record.time >= since));
 }
 
 async function tellCulprits(inquiry: Inquiry, { losses, sparesLater }: ProvenLosses): Promise<FilesTrail> {
   const { run, change, witness } = inquiry;
   const all = losses.map((loss) => describeLoss(run, loss, change, witness));
-  const first = (all.find(({ blamesRecovery }) => !blamesRecovery) ?? all[0]) as ToldLoss;
-  const { call, loss, blamesRecovery } = first;
-  const told = all
-    .filter((each) => each.call.host === call.host && each.blamesRecovery === blamesRecovery)
-    .slice(0, MAX_TOLD);
-  const clues = told.flatMap((each) => each.clues);
-  const spared = all
-    .map((each) => nameSpared(run, each))
-    .reduceRight((rest, one) => storyMessage("experiment-and", {}, { one, rest }));
-  if (blamesRecovery && (await mayBeLuck(inquiry, loss)))
-    return tellFacts(inquiry, storyMessage("experiment-luck", {}, { spared }), clues);
-  const proof = storyMessage(sparesLater ? "experiment-cured-with-later" : "experiment-cured", {}, { spared });
-  const cause = joinSentences([...first.sentences, proof]);
-  const params = { host: call.host, callRecord: call.index, lossRecord: loss.at.index };
+  const blamesRecovery = ({ fact }: ToldLoss): boolean => fact.reliance === undefined;
+  const first = (all.find((each) => !blamesRecovery(each)) ?? all[0]) as ToldLoss;
+  const { call, loss, fact } = first;
+  const clues = all
+    .filter((each) => each.call.host === call.host && blamesRecovery(each) === blamesRecovery(first))
+    .slice(0, MAX_TOLD)
+    .flatMap((each) => each.clues);
+  const spared = all.map((each) => describeSpared(run, each));
+  if (blamesRecovery(first) && (await mayBeLuck(inquiry, loss)))
+    return tellFacts(inquiry, { kind: "experiment", outcome: "luck", spared }, clues);
+  const proof = { kind: "experiment", outcome: sparesLater ? "cured-with-later" : "cured", spared } as const;
   return {
     clues,
-    why: storyMessage("why-experiment", params, { cause }),
+    why: { kind: "proven-loss", loss: fact, proof, evidence: [call.index, loss.at.index] },
     facts: [],
-    leastWeight: blamesRecovery ? Weight.IMPORTANT : Weight.ESSENTIAL,
+    leastWeight: blamesRecovery(first) ? Weight.IMPORTANT : Weight.ESSENTIAL,
   };
 }
 
@@ -132,35 +131,38 @@ async function mayBeLuck({ run, finding, missed, change, past }: Inquiry, { at, 
   return (await run.experiment({ otherChanceFrom: at.time + 1 }, finding, missed)) !== "recurs";
 }
 
-function nameSpared(run: ToldRun, { loss: { at, unit, effects }, call }: ToldLoss): Message {
-  const id = "folder" in unit ? "loss-spared-names" : "loss-spared-data";
+function describeSpared(run: ToldRun, { loss: { at, unit, effects }, call }: ToldLoss) {
   const path = showPath(run, "folder" in unit ? unit.folder : (effects[0] ?? call).data.path);
-  const spared = checkedMessage(id, { path });
-  return run.machines.nodes.length === 1 ? spared : storyMessage("experiment-on", { host: at.host }, { spared });
+  const host = run.machines.nodes.length === 1 ? undefined : at.host;
+  return { of: "folder" in unit ? "names" : "data", path, host } as const;
 }
 
 /**
- * Tells what is known without a cause: first what happened, and then what the experiments have shown. The sentences form
- * one fact, because a terminal that lacks room keeps only the first fact.
+ * Tells what the run has recorded about the files, if no experiment has proved a loss to matter.
  *
  * @param result what the experiments have shown
  * @param suspected the steps of a loss that they have neither proved nor ruled out
  */
-function tellFacts(inquiry: Inquiry, result: Message | undefined, suspected: readonly Clue[] = []): FilesTrail {
+function tellFacts(inquiry: Inquiry, result: Experiment | undefined, suspected: readonly Clue[] = []): FilesTrail {
   const { run, finding, at, change, end, witness } = inquiry;
+  const crashes = listCrashes(inquiry);
+  const isNeedless = result?.outcome === "needless";
+  if (change === undefined && (result === undefined || (isNeedless && crashes.length === 0)))
+    return { clues: [], why: undefined, facts: [] };
   const hosts = [findNodeOf(run, at), change?.operation.node, finding.host, ...run.machines.nodes];
   const host = hosts.find((each) => run.machines.nodes.some((node) => node === each)) ?? "";
-  const facts = change === undefined && result === undefined ? [] : listFacts(run, host, change, end);
+  const { damage, clues: own } = findDamage(run, host, change, end);
   const read = run.operations.find((each) => each.returned?.time === at.time && endOf(run, each) === at);
-  const returned = change && read && !witness ? tellReturnedCopy(run, read, host, at) : undefined;
-  if (returned !== undefined) facts.push(returned);
-  const sentences = [facts.flatMap(({ sentence }) => sentence ?? []), result ?? []].flat();
-  return {
-    clues: [
-      ...facts.flatMap(({ clues }) => clues),
-      ...suspected.map((clue) => ({ ...clue, weight: Weight.IMPORTANT })),
-    ],
-    why: undefined,
-    facts: sentences.length === 0 ? [] : [joinSentences(sentences)],
-  };
+  const clues = [
+    ...own,
+    ...(change && read && !witness ? listReturnedWrites(run, read, host, at) : []),
+    ...suspected.map((clue) => ({ ...clue, weight: Weight.IMPORTANT })),
+  ];
+  // Without a missing change, only a start that fails ties the state of a file to the finding.
+  const isTied = change !== undefined || (propertiesOf(finding.kind).harms === undefined && crashes.length > 0);
+  if (damage && isTied && (isNeedless || result?.outcome === "recurs") && run.machines.nodes.length === 1)
+    return { clues, why: undefined, damage, facts: [], leastWeight: Weight.IMPORTANT };
+  // Only after a power loss would a reader suspect a sync.
+  const isNews = !isNeedless || crashes.some((crash) => is(crash, "host-lost-power"));
+  return { clues, why: undefined, facts: [damage ?? [], (isNews && result) || []].flat() };
 }

@@ -1,5 +1,4 @@
 /** Finds the first thing that a node did although a call was not durable yet, and that it may only do afterwards. */
-import type { IdAfter } from "../../../messages/english.ts";
 import type { Loss } from "../../experiments/losses.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import {
@@ -13,6 +12,7 @@ import {
 } from "../../facts/file-calls.ts";
 import type { ToldRun } from "../told-run.ts";
 import { listWrites, showsService, type StoredChange } from "./stored-change.ts";
+import type { Reliance } from "./facts.ts";
 
 /** An undone call among the records of its node. */
 export interface UndoneCall {
@@ -27,13 +27,13 @@ export interface UndoneCall {
   readonly renames: readonly StoryRecord[];
 }
 
-export interface Reliance {
-  readonly how: IdAfter<"loss-relied-">;
+export interface RelianceAt {
+  readonly how: Reliance["how"];
   readonly record: StoryRecord;
 }
 
 /** @param witness the answer of a read that has shown the change, if that proves it instead of an acknowledgement */
-export function findReliance(undone: UndoneCall, witness: StoryRecord | undefined): Reliance | undefined {
+export function findReliance(undone: UndoneCall, witness: StoryRecord | undefined): RelianceAt | undefined {
   const all = [findRename(undone), findGivingUp(undone), findPromise(undone, witness)];
   const known = all.filter((each) => each !== undefined);
   return known.sort((one, other) => one.record.index - other.record.index)[0] ?? findRewrite(undone);
@@ -52,12 +52,12 @@ export function findOwnCall(run: ToldRun, loss: Loss, change: StoredChange | und
   return during.at(-1) ?? earlier.findLast((call) => listChangedNames(call).some(isOnPath));
 }
 
-function findRename({ renames: [record] }: UndoneCall): Reliance | undefined {
-  return record && { how: is(record, "file-renamed") ? "renamed" : "named", record };
+function findRename({ renames: [record] }: UndoneCall): RelianceAt | undefined {
+  return record && { how: "renamed", record };
 }
 
 /** Finds the call on another file that has destroyed the last safe copy of the change, or else any synced content. */
-function findGivingUp({ loss, change, call, before, after, renames }: UndoneCall): Reliance | undefined {
+function findGivingUp({ loss, change, call, before, after, renames }: UndoneCall): RelianceAt | undefined {
   const work = before.slice(before.findLastIndex((record) => is(record, "host-started") || showsService(record)) + 1);
   const isOther = (record: StoryRecord): boolean =>
     isFileCall(record) &&
@@ -79,7 +79,7 @@ function findGivingUp({ loss, change, call, before, after, renames }: UndoneCall
 }
 
 /** Finds the answer by which a client learned of the change while that still needed the call. */
-function findPromise(undone: UndoneCall, witness: StoryRecord | undefined): Reliance | undefined {
+function findPromise(undone: UndoneCall, witness: StoryRecord | undefined): RelianceAt | undefined {
   const { run, loss, change, call, after } = undone;
   if (change === undefined) return undefined;
   const { answer, operation, copies } = change;
@@ -101,7 +101,7 @@ function findPromise(undone: UndoneCall, witness: StoryRecord | undefined): Reli
 }
 
 /** Finds the unsynced call that has destroyed what the same file held. */
-function findRewrite({ run, loss: { unit, unsynced }, change }: UndoneCall): Reliance | undefined {
+function findRewrite({ run, loss: { unit, unsynced }, change }: UndoneCall): RelianceAt | undefined {
   if ("folder" in unit) return undefined;
   const record = unsynced.find((call) => {
     if (!is(call, "file-written") && call === unsynced.at(-1)) return false;

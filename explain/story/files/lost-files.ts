@@ -1,13 +1,12 @@
-import type { Message } from "../../../host/text/message.ts";
 import type { StrikeReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
-import { withMountedPaths } from "../../wording/mounted-path.ts";
-import { messageOf } from "../../wording/record-message.ts";
-import { storyMessage, Weight, type Clue } from "../clues.ts";
+import { withMountedPaths } from "../../facts/mounted-path.ts";
+import { eventAt, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { replacesDisk } from "../../facts/outages.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { Fact } from "../fact.ts";
 
 const MAX_DISKS = 3;
 const MAX_LOSSES = 5;
@@ -50,7 +49,7 @@ export function lostFileClues(
       const record = losses[0] as StoryRecord;
       const listed = losses.slice(0, MAX_LOSSES);
       const count = lossesAt(run, record).length - listed.length;
-      return { record, weight: Weight.ESSENTIAL, message: tellLosses(run, record.host, listed, count) };
+      return { record, weight: Weight.ESSENTIAL, fact: tellLosses(run, record.host, listed, count) };
     });
 }
 
@@ -62,17 +61,13 @@ export function hasHeldKey(run: ToldRun, loss: StoryRecord, { key = "", invoked 
     .some((content) => (content?.unsyncedKeys ?? content?.keys)?.includes(key) === true);
 }
 
-/** @param count how many further losses the crash had */
-export function tellLosses(run: ToldRun, host: string, listed: readonly StoryRecord[], count = 0): Message {
-  const parts = listed.map((loss) =>
-    storyMessage("loss", { lossRecord: loss.index }, { event: describeLoss(run, loss) }),
+/** @param more how many further losses the crash had */
+export function tellLosses({ mountPoint }: ToldRun, host: string, listed: readonly StoryRecord[], more = 0): Fact {
+  // A compiled program gets its own paths.
+  const losses = listed.map((loss) =>
+    eventAt(
+      mountPoint === undefined ? loss : ({ ...loss, data: withMountedPaths(loss.data, mountPoint) } as StoryRecord),
+    ),
   );
-  if (count > 0) parts.push(storyMessage("losses-more", { count, listed: listed.length }));
-  const losses = parts.reduceRight((rest, first) => storyMessage("losses-list", {}, { first, rest }));
-  return storyMessage("losses", { host }, { losses });
-}
-
-/** Describes a loss. A compiled program gets its own paths. */
-export function describeLoss({ mountPoint }: Pick<ToldRun, "mountPoint">, loss: StoryRecord): Message {
-  return messageOf(mountPoint === undefined ? loss.data : withMountedPaths(loss.data, mountPoint));
+  return { kind: "files-lost", host, losses, more, evidence: listed.map(({ index }) => index) };
 }

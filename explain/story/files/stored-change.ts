@@ -1,16 +1,14 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { checkedMessage, type MessageId } from "../../../messages/english.ts";
-import { printable } from "../../../messages/printable.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { extentOf, isFileCall } from "../../facts/file-calls.ts";
 import { locateChange, type LocatedChange } from "../../facts/locate-change.ts";
-import { pathOnMount } from "../../wording/mounted-path.ts";
+import { pathOnMount } from "../../facts/mounted-path.ts";
 import { findAdapterResult } from "../answering-node.ts";
-import { clueAt, endOf, stepAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, endOf, stepAt, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { listOrigins } from "../trails/old-read.ts";
-import type { StoredBytes } from "../../facts/track-bytes.ts";
+import type { GivingUp } from "./facts.ts";
 
 /** The change that a finding misses, and what the nodes did to their files for it. */
 export interface StoredChange extends LocatedChange {
@@ -36,7 +34,7 @@ export function findStoredChange(run: ToldRun, operation: RecordedOperation, end
   const isAlone = run.operations.every(
     (each) => each === operation || each.readOnly || each.invoked > until || (each.returned?.time ?? until) < invoked,
   );
-  return { ...locateChange(run, operation, end), operation, key: printable(key), answer, during, isAlone };
+  return { ...locateChange(run, operation, end), operation, key, answer, during, isAlone };
 }
 
 /** Finds the record in which the answer to an operation left its node, or else that in which it reached the client. */
@@ -58,54 +56,50 @@ export function callClue(
   call: StoryRecord | undefined,
   weight: number,
 ): Clue[] {
-  const copy = change?.copies.find(({ written }) => written === call?.index);
-  if (change === undefined || call === undefined || copy === undefined) return clueAt(call, weight);
-  const { position, bytes } = copy;
-  const shown = { key: change.key, path: showPath(run, call.data.path), position, bytes: bytes.length };
-  const { from, to } = extentOf(call);
-  const write =
-    to - from > bytes.length
-      ? checkedMessage("bytes-written-within", { ...shown, start: from, size: to - from })
-      : checkedMessage("bytes-written", shown);
-  return clueAt(call, weight, storyMessage("bytes-written", { host: call.host }, { write }));
+  const holdsChange = change?.copies.some(({ written }) => written === call?.index) === true;
+  if (call === undefined || !holdsChange) return clueAt(call, weight);
+  const { from: start, to } = extentOf(call);
+  const path = showPath(run, call.data.path);
+  return clueAt(call, weight, {
+    kind: "change-written",
+    host: call.host,
+    key: change.key,
+    path,
+    start,
+    size: to - start,
+  });
 }
 
 /**
- * Names the files in which a node still had the outdated value that it has returned; undefined if none is known. After a
- * restart, these are the files that the node has found, and not those that it has made from them.
+ * Returns the writes by which a node still had the outdated value that it has returned: the one that its last start has
+ * found, and the last one of all.
  */
-export function tellReturnedCopy(run: ToldRun, read: RecordedOperation, host: string, at: StoryRecord) {
+export function listReturnedWrites(run: ToldRun, read: RecordedOperation, host: string, at: StoryRecord): Clue[] {
   const origin = listOrigins(run.operations, read).at(-1);
-  if (origin === undefined || typeof writtenBy(origin) !== "string") return undefined;
+  const value = origin && writtenBy(origin);
+  if (origin === undefined || typeof value !== "string") return [];
   const start = recordsIn(run, origin.invoked, at.time).findLast(
     (each) => each.host === host && is(each, "host-started"),
   );
-  const [first, last] = [start ?? at, at].map((end) => {
-    const { by, copies } = findStoredChange(run, origin, end);
-    return copies.filter(({ file, destroyed }) => by === "value" && file.host === host && destroyed === undefined);
-  }) as [StoredBytes[], StoredBytes[]];
-  const hasFound = start !== undefined && first.length > 0;
-  const path = [...new Set((hasFound ? first : last).map((copy) => showPath(run, copy.path)))].join(", ");
-  if (path === "") return undefined;
-  const params = { host, key: printable(origin.key ?? ""), value: String(writtenBy(origin)) };
-  const describe = ({ data }: StoryRecord) =>
-    storyMessage("writes-returned", { ...params, path: showPath(run, data.path) });
-  const writes = new Set([first, last].flatMap((copies) => run.trace.records[copies.at(-1)?.written ?? -1] ?? []));
-  return {
-    sentence: checkedMessage(hasFound ? "file-fact-returned-at-start" : "file-fact-returned", { ...params, path }),
-    clues: [...writes].map((write) => stepAt(write, Weight.IMPORTANT, describe(write))),
-  };
+  const writes = [start ?? at, at].flatMap((end) => {
+    const { by, copies } = locateChange(run, origin, end);
+    const copy = copies.findLast(
+      ({ file, destroyed }) => by === "value" && file.host === host && destroyed === undefined,
+    );
+    return run.trace.records[copy?.written ?? -1] ?? [];
+  });
+  const fact = { kind: "writes-returned", host, key: origin.key ?? "", value } as const;
+  return [...new Set(writes)].map((write) =>
+    stepAt(write, Weight.IMPORTANT, { ...fact, path: showPath(run, write.data.path) }),
+  );
 }
 
-/** Returns the parameters that say how a call has destroyed content: `act` names a message, which has `former`. */
-export function describeGivingUp(
-  run: ToldRun,
-  call: StoryRecord,
-): { readonly act: MessageId; readonly former: string } {
-  const former = showPath(run, call.data.to ?? call.data.path);
-  if (is(call, "file-written")) return { act: "file-act-overwrote", former };
-  if (is(call, "file-truncated")) return { act: "file-act-truncated", former };
-  return { act: is(call, "file-unlinked") ? "file-act-removed" : "file-act-replaced", former };
+/** Says how a call has destroyed content. */
+export function describeGivingUp(run: ToldRun, call: StoryRecord): GivingUp {
+  const fact = { kind: "gave-up", path: showPath(run, call.data.to ?? call.data.path) } as const;
+  if (is(call, "file-written")) return { ...fact, how: "overwrote" };
+  if (is(call, "file-truncated")) return { ...fact, how: "truncated" };
+  return { ...fact, how: is(call, "file-unlinked") ? "removed" : "replaced" };
 }
 
 /** Whether a node has finished its start, or a request. */
@@ -115,5 +109,5 @@ export function showsService(record: StoryRecord): boolean {
 
 /** Returns the path by which the program knows a file. */
 export function showPath({ mountPoint }: ToldRun, path: unknown): string {
-  return printable(pathOnMount(String(path), mountPoint));
+  return pathOnMount(String(path), mountPoint);
 }

@@ -3,7 +3,8 @@
  * and the calls that failed. The rule knows no kind of bug, so it also shows a cause that no trail looks for.
  */
 import { is, recordsIn, findBeginning, type StoryRecord } from "../../facts/events.ts";
-import { clueAt, Weight, storyMessage, eventAt, type Clue } from "../clues.ts";
+import { clueAt, stepAt, Weight, eventAt, type Clue } from "../clues.ts";
+import type { Fact } from "../fact.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { ToldRun } from "../told-run.ts";
 import { listFailedNodeCalls } from "./node-calls.ts";
@@ -48,9 +49,7 @@ export function listFurther(
     scope === "faults" ? [] : listFailedNodeCalls(run, way, operations),
   ];
   // A sentence about what a write has stored does not say that the write was short.
-  const retold: StoryRecord[] = told.flatMap(({ record, message }) =>
-    message && is(record, "file-written") ? record : [],
-  );
+  const retold: StoryRecord[] = told.flatMap(({ record, fact }) => (fact && is(record, "file-written") ? record : []));
   const isUntold = (occurrence: Occurrence): boolean =>
     occurrence.records.every((record) => !records.has(record) || retold.includes(record));
   const unlisted = scope === "all" ? [] : lists.flatMap((list) => list.filter(isUntold).slice(0, -MAX_LATEST));
@@ -122,13 +121,10 @@ function listRemovedFolders(run: ToldRun, { end }: Way): Occurrence[] {
         each.time <= removal.time &&
         first.time - each.time <= MAX_ANNOUNCEMENT,
     );
-    const message = storyMessage(hadChange ? "folder-removed" : "folder-removed-after-error", {
-      host,
-      path: showPath(run, data.path),
-    });
+    const fact: Fact = { kind: "folder-removed", host, path: showPath(run, data.path), hadChange };
     return {
       records: [removal],
-      clues: [{ record: removal, weight: Weight.ESSENTIAL, message, observed: removal }],
+      clues: [stepAt(removal, Weight.ESSENTIAL, fact)],
       effects: clueAt(line, Weight.ESSENTIAL),
     };
   });
@@ -159,11 +155,10 @@ function listFailedDiskCalls(run: ToldRun, way: Way): Occurrence[] {
     (records) => {
       // These say more than the second record that the same call leaves.
       const record = records.find((each) => is(each, "file-written", "sync-failed")) ?? (records[0] as StoryRecord);
-      const message = countRepetitions(eventAt(record), record, records);
       const later = past.slice(record.index + 1).filter(({ host }) => host === record.host);
       return {
         records,
-        clues: [{ record, weight: Weight.ESSENTIAL, message }],
+        clues: clueAt(record, Weight.ESSENTIAL, countRepetitions(eventAt(record), record, records)),
         effects: nextCallClue(run, record, later),
       };
     },
@@ -222,12 +217,10 @@ function nextCallClue(run: ToldRun, failure: StoryRecord, later: readonly StoryR
   const record = later.find((each) => is(each, "host-started") || (each.data.path === path && isChangeOrSync(each)));
   if (record === undefined || is(record, "host-started") || isFailure(record)) return [];
   // The trace calls a file durable after any sync, which would be false for the pages that a failed sync has given up.
-  const isSync = is(record, "file-synced", "range-synced");
-  const params = { host: record.host, path: String(path), failureRecord: failure.index };
-  const message = isSync
-    ? storyMessage("synced-next", params)
-    : storyMessage("changed-next", params, { event: eventAt(record) });
-  return [{ record, weight: Weight.ESSENTIAL, message }];
+  const fact: Fact = is(record, "file-synced", "range-synced")
+    ? { kind: "synced-next", host: record.host, path: String(path) }
+    : { kind: "changed-next", event: eventAt(record) };
+  return clueAt(record, Weight.ESSENTIAL, fact);
 }
 
 function isChangeOrSync(record: StoryRecord): boolean {

@@ -1,17 +1,16 @@
 /** Selects the calls between nodes that failed: lost messages, calls without a reply, refusals and broken connections. */
-import type { Message } from "../../../host/text/message.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { definitionOf } from "../../../runs/faults/fault-table.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";
 import { findBeginning, hasPayload, is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { isRoutineMessage } from "../../facts/traffic.ts";
-import { eventAt, storyMessage, Weight } from "../clues.ts";
-import { quote } from "../words/content.ts";
+import { eventAt, Weight } from "../clues.ts";
 import { findBearing, stoppedClue } from "../steps/stopped-messages.ts";
 import type { ToldRun } from "../told-run.ts";
 import { countRepetitions, groupRecords, type Occurrence, type Way } from "./occurrence.ts";
 import { isOn } from "./operations.ts";
+import type { Fact } from "../fact.ts";
 
 /** The records that a failed call leaves, the most telling first. */
 const KINDS = [
@@ -54,7 +53,7 @@ export function listFailedNodeCalls(run: ToldRun, way: Way, operations: readonly
     const weight = operation === undefined ? Weight.BACKGROUND : record === first ? Weight.IMPORTANT : Weight.HELPFUL;
     return {
       records,
-      clues: [{ record, weight, message: addSequel(run, event, record, records, way.end) }],
+      clues: [{ record, weight, fact: addSequel(run, event, record, records, way.end) }],
       effects: [],
     };
   });
@@ -117,33 +116,28 @@ function carries(run: ToldRun, record: StoryRecord, change: RecordedOperation): 
 }
 
 /** Adds what a message said. That of a compiled program is mostly bytes that nobody could read. */
-function quoteMessage(run: ToldRun, record: StoryRecord, operation: RecordedOperation): Message {
+function quoteMessage(run: ToldRun, record: StoryRecord, operation: RecordedOperation): Fact {
   const { body } = run.contentOf(record) ?? {};
   const event = eventAt(record);
-  if (body !== undefined && !run.isCompiled) return storyMessage("message-content", { fields: quote(body) }, { event });
+  if (body !== undefined && !run.isCompiled)
+    return { kind: "message-content", event, content: { kind: "content", carries: [], body } };
   if (!carries(run, record, operation)) return event;
-  return stoppedClue(run, [record], { key: operation.key ?? "", value: writtenBy(operation) })[0]?.message ?? event;
+  return stoppedClue(run, [record], { key: operation.key ?? "", value: writtenBy(operation) })[0]?.fact ?? event;
 }
 
 /** Adds that a lost message arrived after all, or else how often the failure came again. */
-function addSequel(
-  run: ToldRun,
-  event: Message,
-  record: StoryRecord,
-  group: readonly StoryRecord[],
-  end: number,
-): Message {
+function addSequel(run: ToldRun, event: Fact, record: StoryRecord, group: readonly StoryRecord[], end: number): Fact {
   const later = is(record, "message-dropped") ? recordsIn(run, record.time, end) : [];
   const arrival = later.find((each) => isHeard(each) && isSameMessage(run, each, record));
   if (arrival !== undefined)
-    return storyMessage("message-resent", { age: arrival.time - record.time, arrivalRecord: arrival.index }, { event });
+    return { kind: "message-resent", event, age: arrival.time - record.time, evidence: [arrival.index] };
   // A connection sends a lost message again and again, which is still one call.
   const others = group.filter((each) => each === record || !isSameMessage(run, each, record));
   return countRepetitions(event, record, others);
 }
 
 /** Whether two records are about one message, or about a message and its retransmission. */
-export function isSameMessage(run: Pick<ToldRun, "contentOf">, one: StoryRecord, other: StoryRecord): boolean {
+function isSameMessage(run: Pick<ToldRun, "contentOf">, one: StoryRecord, other: StoryRecord): boolean {
   const [first, second] = [one, other]
     .map((record) => run.contentOf(record))
     .map((each) => each?.repeats ?? each?.record);

@@ -1,7 +1,7 @@
-import type { Message } from "../../../host/text/message.ts";
 import type { StoredKind } from "../../../topologies/operations/stored-values.ts";
 import type { StoryRecord } from "../../facts/events.ts";
-import { storyMessage, type Clue } from "../clues.ts";
+import type { Clue } from "../clues.ts";
+import type { Fact } from "../fact.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { ToldRun } from "../told-run.ts";
 
@@ -41,11 +41,10 @@ export function groupRecords<Item>(records: readonly Item[], nameOf: (record: It
   return [...groups.values()];
 }
 
-/** Adds to the sentence of a record how often its kind occurs in a group from then on. */
-export function countRepetitions(event: Message, record: StoryRecord, group: readonly StoryRecord[]): Message {
+/** Adds to the fact of a record how often its kind occurs in a group from then on. */
+export function countRepetitions(event: Fact, record: StoryRecord, group: readonly StoryRecord[]): Fact {
   const alike = group.filter(({ index, data }) => index >= record.index && data.kind === record.data.kind);
-  const params = { count: alike.length, lastRecord: alike.at(-1)?.index ?? -1 };
-  return alike.length > 1 ? storyMessage("times-first", params, { event }) : event;
+  return alike.length > 1 ? { kind: "recurring", event, count: alike.length } : event;
 }
 
 /**

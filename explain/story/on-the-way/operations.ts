@@ -7,7 +7,7 @@ import type { StoredKind } from "../../../topologies/operations/stored-values.ts
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { quoteReply } from "../answering-node.ts";
-import { endOf, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { endOf, eventAt, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { operationClue } from "../steps/value-clues.ts";
 import { countClientOperations, type Occurrence, type Way } from "./occurrence.ts";
@@ -73,7 +73,7 @@ export function describeOperation(
     clues: clues.map((clue) =>
       (operation.returned?.time ?? Infinity) <= end
         ? quoteReply(run, clue)
-        : { ...clue, message: storyMessage("pending", { endTime: end }, { event: eventAt(clue.record) }) },
+        : { ...clue, fact: { kind: "pending", event: eventAt(clue.record) } },
     ),
     effects: stores.map((record) => ({ record, weight: Weight.IMPORTANT })),
   };

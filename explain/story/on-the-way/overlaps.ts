@@ -1,11 +1,9 @@
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { isDown } from "../../facts/outages.ts";
-import { storyMessage } from "../clues.ts";
-import type { ToldRun as Sources } from "../told-run.ts";
-import { prove } from "../legacy.ts";
+import type { ToldRun } from "../told-run.ts";
 import type { StoryStep } from "../story.ts";
 
-/** The sentences that only say what a client was told. */
+/** The facts that only say what a client was told. */
 const ANSWERS = ["event", "answer"];
 
 /**
@@ -14,7 +12,7 @@ const ANSWERS = ["event", "answer"];
  *
  * @param steps in order of time
  */
-export function markOverlaps(run: Sources, steps: readonly StoryStep[]): StoryStep[] {
+export function markOverlaps(run: ToldRun, steps: readonly StoryStep[]): StoryStep[] {
   const records = steps.map(({ record }) => run.trace.records[record] as StoryRecord);
   return steps.map((step, place) => {
     const end = records[place] as StoryRecord;
@@ -24,10 +22,7 @@ export function markOverlaps(run: Sources, steps: readonly StoryStep[]): StorySt
     const above = records.slice(0, place);
     if (!above.some((record) => record.time > invoked && isOperationOrFault(record))) return step;
     const first = above.findIndex(({ time }) => time > invoked);
-    const params = { step: first + 1, lasted: end.time - invoked, otherRecord: records[first]?.index ?? -1 };
-    const message = storyMessage("overlaps", params, { event: step.fact });
-    const evidence = prove(run, message, end);
-    return evidence === undefined ? step : { ...step, fact: message, evidence };
+    return { ...step, fact: { kind: "overlaps", event: step.fact, step: first + 1, lasted: end.time - invoked } };
   });
 }
 

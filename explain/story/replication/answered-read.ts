@@ -10,7 +10,7 @@ import { isLacked, type Holding } from "../missed/holdings.ts";
 import { tellLaterChange } from "./later-changes.ts";
 import { listAwaitedSteps, listPeerReceipts, receiptStep, recordStep } from "./spread-steps.ts";
 import { phrase } from "../missed/words.ts";
-import { tellReturnedCopy } from "../files/stored-change.ts";
+import { listReturnedWrites } from "../files/stored-change.ts";
 import { remark } from "../missed/explain-miss.ts";
 
 export function tellRead(miss: RecordedMiss, atRead: Holding, older: RecordedHoldings | undefined): Part[] {
@@ -32,12 +32,11 @@ export function tellRead(miss: RecordedMiss, atRead: Holding, older: RecordedHol
   const isLasting = read.by === "verifier" && !read.laterValues?.length;
   // If only a read has shown the change, the older value may be the right one.
   const mayBeRight = promisedBy !== "acknowledged" && !isLacked(atRead);
-  const returned =
-    mayBeRight || isLacked(atRead) ? undefined : tellReturnedCopy(cluster.run, read, host, answer.answer);
+  const returned = mayBeRight || isLacked(atRead) ? [] : listReturnedWrites(cluster.run, read, host, answer.answer);
   return [
     other,
     isNewLeader && !isLasting ? tellNewLead(miss, reign) : NO_PART,
-    { remarks: remark("detail", returned?.sentence), clues: returned?.clues ?? [] },
+    { remarks: [], clues: returned },
     {
       remarks: isLasting || mayBeRight ? [] : remark("detail", ...describeWait(miss, reign)),
       clues: listAwaitedSteps(cluster, answer, []),

@@ -1,4 +1,3 @@
-import { printable } from "../../../messages/printable.ts";
 import type { StruckMessage } from "../../../runs/faults/effect.ts";
 import type { FaultReport, StrikeReport } from "../../../runs/faults/fault-report.ts";
 import { definitionOf } from "../../../runs/faults/fault-table.ts";
@@ -8,7 +7,7 @@ import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import type { FaultKind } from "../../../topologies/definition/fault-model.ts";
-import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, eventAt, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { isDown } from "../../facts/outages.ts";
 import { scopeOf } from "../on-the-way/occurrence.ts";
@@ -17,8 +16,8 @@ import type { Interleaving } from "../statements/interleave.ts";
 import type { Story } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
 import { harmShownBy, withEvidence } from "../topic.ts";
-import type { Message } from "../../../host/text/message.ts";
 import type { Machines } from "../../facts/machines.ts";
+import type { Fact } from "../fact.ts";
 
 type Struck = FaultReport & { readonly strike: StrikeReport };
 
@@ -239,26 +238,29 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weigh
   const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
   const record = down ?? findBeginningOf(run, struck, hosts);
   if (record === undefined) return [];
-  const params = { place: run.faults.indexOf(struck), lasted: to - record.time };
-  const detail =
-    "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault && fault.message;
-  let event = eventAt(record, hosts);
-  const sides = findSides(run.machines, struck);
-  if (sides !== undefined) event = storyMessage("fault-sides", { place: params.place, ...sides }, { event });
+  const named =
+    "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault ? fault.message : undefined;
   // Leave out the shape "between" if the partition names only one host, which has no link to itself.
-  else if (detail && (detail !== "between" || hosts.length > 1))
-    event = storyMessage("fault-with", { place: params.place, detail }, { event });
+  const detail = named === "between" && hosts.length === 1 ? undefined : named;
   // State the duration only if the effect ends with the fault. Another fault may keep a machine down for longer or
   // bring it back sooner, a supervisor may start a killed program again, and a step of a clock is never undone.
   const startOf = (host: string) =>
     own.find((each) => each.host === host && each.index > record.index && is(each, "host-started"));
   const endsThen = down ? hosts.every((host) => startOf(host)?.time === to) : !UNTIMED.includes(fault.kind);
-  if (params.lasted > 0 && to < Infinity && endsThen)
-    event = storyMessage(down ? "fault-down" : "fault-lasts", params, { event });
+  const lasted = record.time < to && to < Infinity && endsThen ? to - record.time : undefined;
+  const event = eventAt(record, hosts);
+  const fact: Fact = {
+    kind: "fault",
+    event,
+    detail,
+    ...findSides(run.machines, struck),
+    lasted,
+    isDown: down !== undefined,
+  };
   const exit = shutsDown === true ? own.find((each) => is(each, "program-exited", "stop-overdue")) : undefined;
   const isOfProgram = programOfFault(fault) !== undefined;
   const end = isOfProgram ? own.find((each) => is(each, "program-ended", "program-not-restarted")) : undefined;
-  return [{ record, weight, message: event }, ...clueAt(exit ?? end, Weight.IMPORTANT)];
+  return [{ record, weight, fact }, ...clueAt(exit ?? end, Weight.IMPORTANT)];
 }
 
 function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, hosts = strike.hosts) {
@@ -272,14 +274,15 @@ function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, h
 }
 
 /**
- * Returns the sentence which says that the nearest shown fault of a single program has spared the rest of its node. The
+ * Returns the fact that the nearest shown fault of a single program has spared the rest of its node. The
  * steps of the other programs would otherwise look like those of a node that is down or paused.
  */
-export function describeStruckProgram({ shown }: StoryFaults): Message[] {
-  const struck = shown.flatMap(({ planned: { fault }, strike: { hosts } }) => {
+export function describeStruckProgram({ shown }: StoryFaults): Fact[] {
+  const struck = shown.flatMap(({ planned: { fault }, strike: { hosts } }): Fact[] => {
     const program = programOfFault(fault);
-    const id = fault.kind === "kill-process" ? "why-program-killed" : "why-program-paused";
-    return program === undefined ? [] : storyMessage(id, { host: hosts.join(", "), program: printable(program) });
+    return program === undefined
+      ? []
+      : [{ kind: "program-struck", hosts, program, isKilled: fault.kind === "kill-process" }];
   });
   return struck.slice(0, 1);
 }
@@ -296,9 +299,7 @@ function messageClue(
   );
   if (first === undefined || record === undefined) return [];
   const event = describeDisturbedReply(run, record) ?? eventAt(record);
-  const params = { place: run.faults.indexOf(struck), count: others.length };
-  const message = others.length === 0 ? event : storyMessage("more-messages", params, { event });
-  return [{ record, weight, message }];
+  return clueAt(record, weight, { kind: "fault", event, others: others.length });
 }
 
 /** Whether another run has the same finding: on the same node, and at the same operation if it has one. */
@@ -336,7 +337,7 @@ function identityOf({ operations }: RunReport, { host, operation = -1 }: Finding
 export function findSides(
   { nodes, disks, clients }: Machines,
   { planned: { fault }, strike }: FaultReport,
-): { readonly side: string; readonly otherSide: string } | undefined {
+): { readonly side: string[]; readonly otherSide: string[] } | undefined {
   if (fault.kind !== "partition" || strike === undefined) return undefined;
   if (fault.shape !== "halves" && fault.shape !== "bridge") return undefined;
   const servers = [...nodes, ...disks];
@@ -346,5 +347,5 @@ export function findSides(
   const otherSide = hosts.map(listUnreachable).find(({ length }) => length > 0) ?? [];
   const [opposite] = otherSide;
   if (opposite === undefined) return undefined;
-  return { side: listUnreachable(opposite).join(", "), otherSide: otherSide.join(", ") };
+  return { side: listUnreachable(opposite), otherSide };
 }

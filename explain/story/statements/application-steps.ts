@@ -1,10 +1,9 @@
 /** The steps of an application's statements: which connection carried a change, which server lagged, and what got stuck. */
-import { printable } from "../../../messages/printable.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { isCrash } from "../../facts/outages.ts";
-import { because, stepAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { stepAt, Weight, type Clue, type Trail } from "../clues.ts";
 import { groupRecords } from "../on-the-way/occurrence.ts";
 import type { ToldRun } from "../told-run.ts";
 import { listSentTransactions } from "./operation-statements.ts";
@@ -21,7 +20,6 @@ import {
 } from "./transaction.ts";
 
 const MAX_CHANGES = 3;
-const MAX_QUOTED = 110;
 
 /** Returns what the nodes that clients ask have sent to databases until a record. */
 function listOfApplication(run: ToldRun, until: StoryRecord): Transaction[] {
@@ -35,14 +33,7 @@ function isAbout({ text, result = "" }: Statement, key: string): boolean {
 }
 
 function describeStatement({ connection }: Transaction, { text, result, undelivered }: Statement) {
-  const cut = (whole: string): string =>
-    printable(whole.length > MAX_QUOTED ? `${whole.slice(0, MAX_QUOTED)}…` : whole);
-  return {
-    ...connection,
-    statement: cut(text.replaceAll('"', "")),
-    returned: cut(result ?? "–"),
-    fate: storyMessage(undelivered === "reply" ? "sends-lost-reply" : "sends-delivered").id,
-  };
+  return { ...connection, statement: text, returned: result, isReplyLost: undelivered === "reply" };
 }
 
 /** A worker may know its job only by a serial number, so its last change before a crash need not mention any key. */
@@ -62,12 +53,12 @@ export function listChangeSteps(run: ToldRun, key: string, at: StoryRecord, faul
   const lasts = listLastChanges(run, all);
   const steps = all.flatMap((transaction) => {
     const { statements } = transaction;
-    const fate = !statements.some(isBeginning) ? "alone" : hasWritten(transaction) ? "committed" : "uncommitted";
+    const how = !statements.some(isBeginning) ? "alone" : hasWritten(transaction) ? "committed" : "uncommitted";
     return statements
       .filter((each) => isWrite(each) && hasEffect(each) && each.end !== undefined)
       .filter((each) => isAbout(each, key) || lasts.includes(each))
       .map((each) =>
-        stepAt(each.start, Weight.ESSENTIAL, storyMessage(`sends-${fate}`, describeStatement(transaction, each))),
+        stepAt(each.start, Weight.ESSENTIAL, { kind: "statement", how, ...describeStatement(transaction, each) }),
       );
   });
   return steps.sort((one, other) => distanceOf(one) - distanceOf(other)).slice(0, MAX_CHANGES);
@@ -97,13 +88,17 @@ export function followStandby(
   // Nothing that the primary sent before it got a commit can contain that commit.
   const missed = changes.find(({ statements }) => (statements.at(-1) as Statement).start.index > lastSent);
   const change = (missed ?? changes.at(-1)) as Transaction;
-  const params = { key, standby, primary, age: statement.start.time - spanOf(change)[1].time };
+  const params = { standby, primary, key, age: statement.start.time - spanOf(change)[1].time };
   const clues = [
-    stepAt(statement.start, Weight.FIRST, storyMessage("sends-to-standby", describeStatement(read, statement))),
+    stepAt(statement.start, Weight.FIRST, {
+      kind: "statement",
+      how: "to-standby",
+      ...describeStatement(read, statement),
+    }),
   ];
   return missed === undefined
-    ? { clues, why: undefined, facts: [storyMessage("standby-asked", params)] }
-    : { clues, ...because("standby-lagged", params), isRead: true };
+    ? { clues, why: undefined, facts: [{ kind: "standby-asked", ...params }] }
+    : { clues, why: { kind: "why-standby-lagged", ...params }, cause: { kind: "standby-lagged" } };
 }
 
 /** Tells the connections that were left in the middle of a statement or a transaction, and the last statement of all. */
@@ -124,14 +119,14 @@ export function listConnectionSteps(run: ToldRun, at: StoryRecord): Clue[] {
     .flatMap((group) =>
       group.slice(-1).map(({ last, transaction, fate }) => {
         const params = { ...describeStatement(transaction, last), count: group.length, all: lasts.length };
-        return stepAt(last.start, Weight.FIRST, storyMessage(`connections-${fate}`, params));
+        return stepAt(last.start, Weight.FIRST, { kind: "connections-stuck", how: fate, ...params });
       }),
     );
   const silences = all.slice(-1).flatMap((transaction) => {
     const [, end] = spanOf(transaction);
     const isAsked = run.operations.filter(({ invoked }) => invoked > end.time && invoked < at.time).length > 1;
-    const params = { ...transaction.connection, lasted: at.time - end.time };
-    return isAsked ? stepAt(end, Weight.FIRST, storyMessage("connections-silent", params)) : [];
+    const params = { client: transaction.connection?.client, lasted: at.time - end.time };
+    return isAsked ? stepAt(end, Weight.FIRST, { kind: "connections-silent", ...params }) : [];
   });
   return [...steps.slice(0, 2), ...silences];
 }

@@ -1,23 +1,20 @@
 /** Tells the SQL error behind a failed request. An application's own reply seldom says more than "status 500". */
-import type { Message } from "../../../host/text/message.ts";
-import { printable } from "../../../messages/printable.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
-import { storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, Weight, type Clue } from "../clues.ts";
 import { keysOf } from "../on-the-way/operations.ts";
 import type { ToldRun } from "../told-run.ts";
 import { mentions } from "./transaction.ts";
+import type { Fact, FactOf } from "../fact.ts";
 
 type Run = Pick<ToldRun, "trace" | "databaseConnections">;
 
 interface FailedStatement {
-  readonly client: string;
-  readonly text: string;
   /** Where the database sent the error. */
   readonly record: StoryRecord;
-  readonly message: Message;
+  readonly fact: FactOf<"statement-failed">;
 }
 
 /** Returns the error that a database gave the node of a finding's failed request, while that request was under way. */
@@ -26,22 +23,20 @@ export function sqlErrorClues(run: Run & Pick<ToldRun, "operations">, finding: F
   if (request === undefined) return [];
   const { node, invoked, returned } = request;
   const during = listFailedStatements(run).filter(
-    ({ client, record }) => client === node && record.time >= invoked && record.time <= (returned?.time ?? -1),
+    ({ fact, record }) => fact.to === node && record.time >= invoked && record.time <= (returned?.time ?? -1),
   );
   // Other requests may have failed meanwhile. Within a transaction, the first error causes the later ones.
-  const failed = during.find(({ text }) => keysOf(request).some((key) => mentions(text, key))) ?? during[0];
-  return failed === undefined ? [] : [{ record: failed.record, message: failed.message, weight: Weight.ESSENTIAL }];
+  const failed = during.find(({ fact }) => keysOf(request).some((key) => mentions(fact.statement, key))) ?? during[0];
+  return clueAt(failed?.record, Weight.ESSENTIAL, failed?.fact);
 }
 
 /** Lists the statements that got an error, in the order of their replies. */
 export function listFailedStatements({ trace, databaseConnections = [] }: Run): FailedStatement[] {
   const failed = databaseConnections.flatMap(({ client, server, statements }) =>
-    statements.flatMap(({ text, sqlState, sqlError = "", reply }) => {
+    statements.flatMap(({ text: statement, sqlState: code, sqlError: error = "", reply }): FailedStatement[] => {
       const record = trace.records[reply?.firstSent ?? -1];
-      if (sqlState === undefined || record === undefined) return [];
-      const said = { statement: printable(text), code: printable(sqlState), error: printable(sqlError) };
-      const message = storyMessage("statement-failed", { host: server, to: client, ...said });
-      return [{ client, text, record, message }];
+      if (code === undefined || record === undefined) return [];
+      return [{ record, fact: { kind: "statement-failed", host: server, to: client, statement, code, error } }];
     }),
   );
   return failed.sort((one, other) => one.record.index - other.record.index);
@@ -63,7 +58,7 @@ function findFailedRequest(
 export function describeDisturbedReply(
   { trace, databaseConnections = [] }: Pick<ToldRun, "trace" | "databaseConnections">,
   record: StoryRecord,
-): Message | undefined {
+): Fact | undefined {
   if (!is(record, "message-delayed", "message-dropped")) return undefined;
   const { from, to = "", number } = record.data;
   const answered = databaseConnections
@@ -73,10 +68,8 @@ export function describeDisturbedReply(
   // The whole statement stands in its own row.
   const [statement] = /^\w+/.exec(answered?.text ?? "") ?? [];
   if (statement === undefined) return undefined;
-  const params = { host: from, to, statement };
-  return is(record, "message-delayed")
-    ? storyMessage("reply-delayed", { ...params, delay: record.data.delay })
-    : storyMessage("reply-lost", params);
+  const delay = is(record, "message-delayed") ? record.data.delay : undefined;
+  return { kind: "reply-disturbed", host: from, to, statement, delay };
 }
 
 /** The classes of SQLSTATE that concern a single transaction: a constraint, its state, and its rollback. */

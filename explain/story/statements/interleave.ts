@@ -2,7 +2,6 @@
 import { describeValue } from "../../../checkers/support/describe-value.ts";
 import type { MicroOperation } from "../../../checkers/transactions/micro-operation.ts";
 import type { Message } from "../../../host/text/message.ts";
-import { checkedMessage } from "../../../messages/english.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { listSteps, type Dependency } from "../../../runs/judge/naming/dependencies.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
@@ -11,6 +10,8 @@ import type { ToldRun } from "../told-run.ts";
 import type { Selection } from "./select-transactions.ts";
 import { isBeginning, isEnding, isRead, isWrite, mentions, type Statement, type Transaction } from "./transaction.ts";
 import type { Relation } from "../../../checkers/cycle.ts";
+import type { FactOf } from "../fact.ts";
+import type { RowFact } from "./facts.ts";
 
 /** A row, with the statement or the place of the step that it begins. */
 type DraftRow = StatementRow & { readonly of?: Statement | number };
@@ -40,7 +41,7 @@ export function interleave(
   });
   const columns = transactions.map((transaction, place) => describeColumn(transaction, place, machineOf));
   const [one = "", other = ""] = columns.map(({ label }) => label);
-  return { caption: checkedMessage(`statements-${pattern}`, { one, other }), columns, rows, edges };
+  return { caption: { kind: "transactions", pattern, one, other }, columns, rows, edges };
 }
 
 function describeColumn(
@@ -50,36 +51,37 @@ function describeColumn(
 ): TransactionColumn {
   const hasStatements = statements.length > 0;
   if (operation === undefined) {
-    const source = checkedMessage("statements-of-connection", { ...connection });
+    const source = { kind: "transaction-source", ...connection } as const;
     return { label: String.fromCharCode("A".charCodeAt(0) + place), source, hasStatements };
   }
-  const source = checkedMessage("statements-of-client", { client: machineOf(operation) ?? "" });
+  const source = { kind: "transaction-source", client: machineOf(operation) ?? "" } as const;
   return { label: `T${operation.index}`, source, operation: operation.index, hasStatements };
 }
 
 function listRows(transactions: readonly Transaction[], column: number): DraftRow[] {
   const { statements, closing } = transactions[column] as Transaction;
   const at = ({ index, time }: StoryRecord) => ({ column, record: index, time });
+  const kind = "statement-fate";
   const rows = statements.flatMap((statement): DraftRow[] => {
     const { text, start, end, result, undelivered } = statement;
     const begun = { ...at(start), text, of: statement };
-    const loss = undelivered && { remark: checkedMessage(`statements-undelivered-${undelivered}`) };
+    const loss = undelivered && { remark: { kind, fate: `undelivered-${undelivered}` } as const };
     if (end === undefined || result === undefined) {
       const isOpen = !is(start, "client-note");
-      return [{ ...begun, ...(isOpen && { remark: checkedMessage("statements-unanswered") }), ...loss }];
+      return [{ ...begun, ...(isOpen && { remark: { kind, fate: "unanswered" } }), ...loss }];
     }
     if (isBeginning(statement) && /^(BEGIN|START TRANSACTION|SET)$/.test(result)) return [{ ...begun, ...loss }];
     const ended = { result: shortenResult(result), ...loss };
     if (!isInterrupted(statement, transactions, column)) return [{ ...begun, ...ended }];
-    const remark = checkedMessage("statements-waits", { lasted: end.time - start.time });
+    const remark = { kind, fate: "waits", lasted: end.time - start.time } as const;
     return [
       { ...begun, remark },
       { ...at(end), ends: text.split(" ", 1).join(), ...ended },
     ];
   });
   if (closing === undefined) return rows;
-  const how = is(closing, "connection-closed") ? "closed" : "broken";
-  return [...rows, { ...at(closing), remark: checkedMessage(`statements-${how}`, { host: closing.host }) }];
+  const fate = is(closing, "connection-closed") ? "closed" : "broken";
+  return [...rows, { ...at(closing), remark: { kind, fate, host: closing.host } }];
 }
 
 /**
@@ -112,9 +114,9 @@ function listStepRows(run: ToldRun, { operation }: Transaction, column: number):
   return listSteps(operation).map((step, of) => ({ column, record, time, remark: describeStep(step, operation), of }));
 }
 
-function describeStep({ f, key, value }: MicroOperation, { outcome }: RecordedOperation): Message {
-  const what = f !== "read" ? "append" : outcome === "ok" ? "read" : "read-unknown";
-  return checkedMessage(`statements-step-${what}`, { key: describeValue(key), value: describeValue(value) });
+function describeStep({ f, key, value }: MicroOperation, { outcome }: RecordedOperation): RowFact {
+  const step = f !== "read" ? "append" : outcome === "ok" ? "read" : "read-unknown";
+  return { kind: "transaction-step", step, key: describeValue(key), value: describeValue(value) };
 }
 
 /** An edge that concerns no step, or whose statement is unknown, leads from the last row of one to the first of the other. */
@@ -160,8 +162,8 @@ function findStatement({ statements, operation }: Transaction, place: number): S
 
 /** The statements of the few transactions that a finding is about, in the order in which they ran. */
 export interface Interleaving {
-  /** One sentence about what the rows show. */
-  readonly caption: Message;
+  /** What the rows show. */
+  readonly caption: FactOf<"transactions">;
   /** Whether it shows how the finding came about. Otherwise it only adds detail to the steps. */
   readonly isDecisive: boolean;
   readonly columns: readonly TransactionColumn[];
@@ -174,7 +176,7 @@ export interface TransactionColumn {
   /** "T" and the index of its operation, or a letter if the trace ties it only to a connection. */
   readonly label: string;
   /** Names its client or its connection. */
-  readonly source: Message;
+  readonly source: FactOf<"transaction-source">;
   readonly operation?: number;
   /** False if the trace has none of its statements. Its rows are then the steps of its operation, where that ended. */
   readonly hasStatements: boolean;
@@ -194,7 +196,7 @@ export interface StatementRow {
   readonly ends?: string;
   readonly result?: string;
   /** What else happened, such as the end of its connection. */
-  readonly remark?: Message;
+  readonly remark?: RowFact;
   /** A "marked" row is one that an edge or the caption is about. A reader can do without a "minor" one. */
   readonly weight?: "marked" | "minor";
 }

@@ -1,5 +1,4 @@
 /** Adds the statements of transactions to the story of a finding. */
-import type { Message } from "../../../host/text/message.ts";
 import { definitionOf } from "../../../runs/faults/fault-table.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
@@ -8,9 +7,8 @@ import type { Dependency } from "../../../runs/judge/naming/dependencies.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
-import { eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
-import type { ToldRun as Sources } from "../told-run.ts";
-import { prove } from "../legacy.ts";
+import { eventAt, Weight, type Clue } from "../clues.ts";
+import type { Fact } from "../fact.ts";
 import type { StoryStep } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
 import { operationClue } from "../steps/value-clues.ts";
@@ -22,7 +20,7 @@ interface ToldStatements {
   /** The operations for which a decisive interleaving ran, or may have. */
   readonly clues: readonly Clue[];
   /** For a cycle, what its edges come to. */
-  readonly conclusion: Message | undefined;
+  readonly conclusion: Fact | undefined;
 }
 
 /**
@@ -57,24 +55,21 @@ export function tellStatements(
 }
 
 /** A cycle that needs real time or the order of a client may be serializable, as a stale read is. */
-function describeCycle(edges: readonly Dependency[]): Message | undefined {
+function describeCycle(edges: readonly Dependency[]): Fact | undefined {
   if (edges.length < 2) return undefined;
-  const labels = edges.map(({ from }) => `T${from}`);
   const needsOrder = edges.some(({ relation }) => relation === "process" || relation === "realtime");
-  return storyMessage(needsOrder ? "seen-cycle-in-order" : "seen-cycle", { cycle: [...labels, labels[0]].join(" → ") });
+  return { kind: "seen-cycle", transactions: edges.map(({ from }) => from), needsOrder };
 }
 
 /** Removes the last request from the steps of operations, which the statements show better. */
 export function omitReplies(clues: readonly Clue[]): Clue[] {
   return clues.map((clue) =>
-    clue.message?.id === "story-answer" && is(clue.record, "client-answered")
-      ? { ...clue, message: eventAt(clue.record) }
-      : clue,
+    clue.fact?.kind === "answer" && is(clue.record, "client-answered") ? { ...clue, fact: eventAt(clue.record) } : clue,
   );
 }
 
 /** Leaves out the messages behind the steps. A fault that was injected after the last statement is the first step to go. */
-export function focusOnRace({ machines }: Sources, steps: readonly StoryStep[], { rows }: Interleaving): StoryStep[] {
+export function focusOnRace({ machines }: ToldRun, steps: readonly StoryStep[], { rows }: Interleaving): StoryStep[] {
   const end = rows.at(-1)?.time ?? Infinity;
   return steps.map(({ causes: _causes, ...step }) =>
     step.time > end && !step.wrong && !machines.clients.includes(step.hosts[0] ?? "")
@@ -84,13 +79,12 @@ export function focusOnRace({ machines }: Sources, steps: readonly StoryStep[], 
 }
 
 /** Puts the label of a transaction before the step of its operation. */
-export function labelSteps(sources: Sources, steps: readonly StoryStep[], { columns }: Interleaving): StoryStep[] {
+export function labelSteps(run: ToldRun, steps: readonly StoryStep[], { columns }: Interleaving): StoryStep[] {
   return steps.map((step) => {
-    const record = sources.trace.records[step.record] as StoryRecord;
-    const { operation } = columns.find((each) => isRecordOf(record, sources.operations[each.operation ?? -1])) ?? {};
+    const record = run.trace.records[step.record] as StoryRecord;
+    const { operation } = columns.find((each) => isRecordOf(record, run.operations[each.operation ?? -1])) ?? {};
     if (operation === undefined || step.hosts[0] !== record.host) return step;
-    const message = storyMessage("labelled", { transaction: operation }, { event: step.message });
-    return prove(sources, message, record) === undefined ? step : { ...step, message };
+    return { ...step, fact: { kind: "labelled", event: step.fact, transaction: operation } };
   });
 }
 

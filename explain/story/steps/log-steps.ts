@@ -1,9 +1,8 @@
 /** Chooses the lines of the programs' logs that belong to a story, by how rare they are. It reads none of their words. */
 import { patternOfLine } from "../../../host/text/line-pattern.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { printable } from "../../../messages/printable.ts";
 import { findBeginning, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { eventAt, stepAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { eventAt, stepAt, Weight, type Clue } from "../clues.ts";
 import { groupRecords } from "../on-the-way/occurrence.ts";
 import { omitErrorsOfTransactions } from "../statements/failed-statement.ts";
 import type { ToldRun } from "../told-run.ts";
@@ -78,8 +77,8 @@ export function listLoopSteps(run: ToldRun, at: StoryRecord): Clue[] {
     .slice(0, MAX_STEPS.ofLoops)
     .map((loop) => {
       const [first, last] = [loop[0], loop.at(-1)] as [StoryRecord, StoryRecord];
-      const params = { count: loop.length, lasted: last.time - first.time };
-      return stepAt(first, Weight.FIRST, storyMessage("repeats", params, { event: eventAt(first) }));
+      const lasted = last.time - first.time;
+      return stepAt(first, Weight.FIRST, { kind: "recurring", event: eventAt(first), count: loop.length, lasted });
     });
 }
 
@@ -89,7 +88,7 @@ export function addAnnouncements({ trace }: ToldRun, steps: readonly Clue[]): Cl
     const { record } = step;
     const line = trace.records[record.index - (is(record, "epoch-began") ? 2 : 1)];
     const isAnnounced = is(record, "epoch-began", "state-reported") && line && is(line, "program-logged");
-    return isAnnounced ? { ...step, log: [printable(line.data.line)] } : step;
+    return isAnnounced ? { ...step, log: [line.data.line] } : step;
   });
 }
 

@@ -105,7 +105,7 @@ export function listEndsBeforeHangs(past: readonly StoryRecord[], hangs: readonl
 export function programClues(
   run: ToldRun,
   finding: Finding,
-  { record: at, message }: Clue,
+  { record: at, fact }: Clue,
   write: RecordedOperation | undefined,
 ): Clue[] {
   const node = findNodeOf(run, at);
@@ -113,7 +113,7 @@ export function programClues(
   const loops = isOfProgress ? [...listLoopSteps(run, at), ...listConnectionSteps(run, at)] : [];
   return [
     ...loops,
-    ...clueAt(message?.id === "story-answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
+    ...clueAt(fact?.kind === "answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
     ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
     ...clueAt(findHangUp(run, at), Weight.IMPORTANT),

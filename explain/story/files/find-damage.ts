@@ -2,8 +2,6 @@
  * Tells what a run has recorded about the files of a finding for which no loss of unsynced data is to blame. Crashes and
  * failed calls need no clue here, because every story has them.
  */
-import type { Message } from "../../../host/text/message.ts";
-import { checkedMessage, type IdAfter } from "../../../messages/english.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import {
   extentOf,
@@ -16,16 +14,17 @@ import {
 } from "../../facts/file-calls.ts";
 import { isDown, replacesDisk } from "../../facts/outages.ts";
 import type { StoredBytes } from "../../facts/track-bytes.ts";
-import { clueAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { callClue, describeGivingUp, listWrites, showPath, showsService, type StoredChange } from "./stored-change.ts";
+import type { Damage, FailedCall } from "./facts.ts";
 
 /** The errors with which a disk refuses a call although no fault has struck that call. */
 const REFUSALS: ReadonlySet<unknown> = new Set(["ENOSPC", "EFBIG"]);
 const MAX_LAST_CALLS = 2;
 
-interface Fact {
-  readonly sentence?: Message | undefined;
+interface ToldDamage {
+  readonly damage?: Damage | undefined;
   readonly clues: readonly Clue[];
 }
 
@@ -39,19 +38,27 @@ interface NodeRecords {
   readonly writes: readonly StoryRecord[];
   /** The first crash after the change began; without a change, the last one. */
   readonly down: StoryRecord | undefined;
+  readonly about: Pick<Damage, "kind" | "host" | "key">;
 }
 
-export function listFacts(run: ToldRun, host: string, change: StoredChange | undefined, end: StoryRecord): Fact[] {
+/** Returns the first thing that went wrong with the files of a node, if there is one, and the steps of the change. */
+export function findDamage(run: ToldRun, host: string, change: StoredChange | undefined, end: StoryRecord): ToldDamage {
   const own = run.trace.records.slice(0, end.index).filter((record) => record.host === host);
   const downs = own.filter((record) => isDown(record) && record.time < end.time);
   const down = change === undefined ? downs.at(-1) : downs.find(({ time }) => time >= change.operation.invoked);
   const writes = change === undefined ? [] : listWrites(run, change, host);
-  const node = { run, host, own, change, writes, down };
-  return [...tellFailedStart(node), ...listChangeFacts(node)];
+  const about = { kind: "damage", host, key: change?.key ?? "" } as const;
+  const node = { run, host, own, change, writes, down, about };
+  const harm = tellHalfWritten(node) ?? tellIgnoredError(node) ?? tellEmptied(node) ?? tellFailedStart(node);
+  if (change === undefined) return harm ?? { clues: interruptedWorkClues(node, down) };
+  const { damage, clues } = harm ?? (writes.length === 0 ? tellUnwritten(node, change) : tellCopy(node, change));
+  // Two steps for one call would look like two calls.
+  const isTold = harm?.clues[0]?.record === writes[0];
+  return { damage, clues: [...clues, ...callClue(run, change, isTold ? undefined : writes[0], Weight.ESSENTIAL)] };
 }
 
 /** Tells the last call that failed while the node started, if the node served all the same. It may have skipped a file. */
-function tellFailedStart(node: NodeRecords): Fact[] {
+function tellFailedStart(node: NodeRecords): ToldDamage | undefined {
   const { own, down } = node;
   const isTurn = (record: StoryRecord): boolean => is(record, "host-started") || isDown(record) || showsService(record);
   const failed = own.findLast((call, at) => {
@@ -59,31 +66,20 @@ function tellFailedStart(node: NodeRecords): Fact[] {
     const [before, after] = [own.slice(0, at).findLast(isTurn), own.slice(at).find(isTurn)];
     return before !== undefined && is(before, "host-started") && after !== undefined && showsService(after);
   });
-  return failed === undefined ? [] : [tellError(node, "error-in-start", failed)];
-}
-
-function listChangeFacts(node: NodeRecords): Fact[] {
-  const { run, change, writes, down } = node;
-  const harm = tellHalfWritten(node) ?? tellIgnoredError(node) ?? tellEmptied(node);
-  if (change === undefined) return [harm ?? { clues: interruptedWorkClues(node, down) }];
-  const course = callClue(run, change, writes[0], Weight.ESSENTIAL);
-  // Two steps for one call would look like two calls.
-  if (harm !== undefined) return harm.clues[0]?.record === writes[0] ? [harm] : [harm, { clues: course }];
-  if (writes.length === 0) return [{ clues: course }, tellUnwritten(node, change), tellEarlierError(node, change)];
-  return [{ sentence: describeLateWrite(node, change), clues: course }, tellCopy(node, change)];
+  return failed && tellError(node, "error-in-start", failed);
 }
 
 /** Says that a node acknowledged a change first, and wrote it afterwards. That matters only if it went down. */
-function describeLateWrite(node: NodeRecords, change: StoredChange): Message | undefined {
-  const { run, host, writes, down } = node;
-  const { key, answer, during } = change;
+function describeLateWrite(node: NodeRecords, change: StoredChange): Damage | undefined {
+  const { run, writes, down, about } = node;
+  const { answer, during } = change;
   const [first] = writes;
   if (answer === undefined || first === undefined || down === undefined || !hasAcknowledged(node, change))
     return undefined;
   // Any write before the answer may hold the change in an encoded form.
   if (during.some((call) => is(call, "file-written")) || writes.some(({ index }) => index < answer.index))
     return undefined;
-  return checkedMessage("loss-relied-acknowledged-unwritten", { host, key, path: showPath(run, first.data.path) });
+  return { ...about, how: "written-late", path: showPath(run, first.data.path) };
 }
 
 /** A server may rightly write a change after its acknowledgement, if the other servers of its cluster have it. */
@@ -92,17 +88,8 @@ function hasAcknowledged({ run, host }: NodeRecords, { answer, operation }: Stor
   return answer !== undefined && operation.node === host && isAlone;
 }
 
-function stateFact(
-  { run, host, change }: NodeRecords,
-  id: IdAfter<"file-fact-">,
-  path: unknown,
-  more: Message["params"] = {},
-): Message {
-  return checkedMessage(`file-fact-${id}`, { host, key: change?.key ?? "", path: showPath(run, path), ...more });
-}
-
 /** Tells a write that was cut short: one before the change in its file, the change's own, or else the last one. */
-function tellHalfWritten(node: NodeRecords): Fact | undefined {
+function tellHalfWritten(node: NodeRecords): ToldDamage | undefined {
   const { own, change, writes, down } = node;
   const all = listHalfWritten(own.filter(({ index }) => index < (down?.index ?? Infinity)));
   const liesBefore = (half: StoryRecord): boolean =>
@@ -112,19 +99,19 @@ function tellHalfWritten(node: NodeRecords): Fact | undefined {
   const earlier = all.find((half) => liesBefore(half) && !writes.includes(half));
   const half = earlier ?? (change === undefined ? all.at(-1) : all.find(isOwn));
   if (half === undefined) return undefined;
-  const { path, position, bytes, asked } = half.data;
+  const { path, bytes, asked } = half.data;
   // A node that went down in the write had no chance to complete it.
   const unanswered = half.time === down?.time ? "write-interrupted" : "half-written";
   const ofChange = change?.answer === undefined ? unanswered : "short-acknowledged";
-  const sizes = { position: Number(position), bytes: Number(bytes), asked: Number(asked) };
+  const sizes = { path: showPath(node.run, path), bytes: Number(bytes), asked: Number(asked) };
   return {
-    sentence: stateFact(node, half === earlier ? "behind-half-written" : ofChange, path, sizes),
+    damage: { ...node.about, how: half === earlier ? "behind-half-written" : ofChange, ...sizes },
     clues: clueAt(half, Weight.FIRST),
   };
 }
 
 /** Tells a call that failed during an acknowledged change, unless a later call on that path succeeded in time. */
-function tellIgnoredError(node: NodeRecords): Fact | undefined {
+function tellIgnoredError(node: NodeRecords): ToldDamage | undefined {
   if (node.change?.answer === undefined) return undefined;
   const { operation, answer, during, isAlone, copies } = node.change;
   // The error may belong to another change, unless this one was never written.
@@ -135,16 +122,12 @@ function tellIgnoredError(node: NodeRecords): Fact | undefined {
   return ignored && tellError(node, "error-acknowledged", ignored);
 }
 
-/** Tells the last call that had failed in the process that did not write a change. It may have given up its file then. */
-function tellEarlierError(node: NodeRecords, { operation }: StoredChange): Fact {
-  const last = node.own.findLast((each) => each.time < operation.invoked && (isRefused(each) || isDown(each)));
-  return last && isRefused(last) ? tellError(node, "error-before", last) : { clues: [] };
+function tellError({ run, about }: NodeRecords, how: "error-acknowledged" | "error-in-start", call: StoryRecord) {
+  return { damage: { ...about, how, ...describeError(run, call) }, clues: clueAt(call, Weight.FIRST) };
 }
 
-function tellError(node: NodeRecords, id: `error-${IdAfter<"file-fact-error-">}`, call: StoryRecord): Fact {
-  const { kind, path, code } = call.data;
-  const error = { call: kind.replace(/-failed$/, ""), code: String(code) };
-  return { sentence: stateFact(node, id, path, error), clues: clueAt(call, Weight.FIRST) };
+function describeError(run: ToldRun, { data: { kind, path, code } }: StoryRecord): FailedCall {
+  return { call: kind.replace(/-failed$/, ""), path: showPath(run, path), code: String(code) };
 }
 
 /** Whether a call other than a sync has failed because of the disk, and has changed nothing. */
@@ -154,7 +137,7 @@ function isRefused({ data }: StoryRecord): boolean {
 }
 
 /** Tells a file that was emptied or created, and got no content before the node went down. */
-function tellEmptied(node: NodeRecords): Fact | undefined {
+function tellEmptied(node: NodeRecords): ToldDamage | undefined {
   const { own, change, writes } = node;
   const findEmpty = (crash: StoryRecord): StoryRecord | undefined => {
     const written = writes.findLast(({ index }) => index < crash.index);
@@ -167,30 +150,34 @@ function tellEmptied(node: NodeRecords): Fact | undefined {
     .find(findEmpty);
   const call = crash && findEmpty(crash);
   if (call === undefined) return undefined;
+  const how = is(call, "file-created") ? "created-empty" : "emptied";
   return {
-    sentence: stateFact(node, is(call, "file-created") ? "created-empty" : "emptied", call.data.path),
+    damage: { ...node.about, how, path: showPath(node.run, call.data.path) },
     clues: clueAt(call, Weight.FIRST),
   };
 }
 
-function tellUnwritten(node: NodeRecords, change: StoredChange): Fact {
-  const { run, own, down } = node;
-  const { key, by, copies, operation, answer } = change;
-  const since = own.filter(({ time, index }) => time >= operation.invoked && index < (down?.index ?? Infinity));
+/** Tells a change that no file held when its node went down. Without a crash, it need not be in any. */
+function tellUnwritten(node: NodeRecords, change: StoredChange): ToldDamage {
+  const { run, own, down, about } = node;
+  const { by, operation, answer } = change;
+  if (down === undefined) return { clues: [] };
+  const since = own.filter(({ time, index }) => time >= operation.invoked && index < down.index);
   const sync = since.find((record) => isSync(record) && record.index < (answer?.index ?? 0));
   const call = since.find(isFileCall);
-  const clues = [...clueAt(call, Weight.IMPORTANT), ...clueAt(sync, Weight.IMPORTANT)];
-  if (call === undefined && down !== undefined) {
-    // A client may have repeated its request after the restart, and have been answered only then.
-    const isAcknowledged = hasAcknowledged(node, change) && (answer?.index ?? Infinity) < down.index;
-    return { sentence: stateFact(node, isAcknowledged ? "acknowledged-no-write" : "no-write", "/"), clues };
-  }
-  const hosts = run.machines.nodes.filter((host) => !copies.some(({ file }) => file.host === host)).join(", ");
-  return { sentence: by === "value" ? storyMessage("copies-bytes-never-written", { key, hosts }) : undefined, clues };
+  // The process may have given up its file after an earlier error.
+  const last = own.findLast((each) => each.time < operation.invoked && (isRefused(each) || isDown(each)));
+  const failed = last && isRefused(last) ? last : undefined;
+  const clues = [...clueAt(failed, Weight.FIRST), ...clueAt(call, Weight.IMPORTANT), ...clueAt(sync, Weight.IMPORTANT)];
+  if (call !== undefined && by !== "value") return { clues };
+  // A client may have repeated its request after the restart, and have been answered only then.
+  const isAcknowledged = hasAcknowledged(node, change) && (answer?.index ?? Infinity) < down.index;
+  const error = failed && describeError(run, failed);
+  return { damage: { ...about, how: "unwritten", isAcknowledged, isCertain: call === undefined, error }, clues };
 }
 
 /** Tells the copy of the change that has lasted longest. */
-function tellCopy(node: NodeRecords, change: StoredChange): Fact {
+function tellCopy(node: NodeRecords, change: StoredChange): ToldDamage {
   const { run, host, own, writes, down } = node;
   const { records } = run.trace;
   const endOf = ({ destroyed }: StoredBytes): number => destroyed ?? records.length;
@@ -228,7 +215,7 @@ function tellCopy(node: NodeRecords, change: StoredChange): Fact {
     ...clueAt(naming, Weight.ESSENTIAL),
     ...damage,
   ];
-  return { sentence: copy && describeCopy(node, change, copy, end), clues };
+  return { damage: (copy && describeCopy(node, change, copy, end)) ?? describeLateWrite(node, change), clues };
 }
 
 /** @param end the record since which the copy is gone. A call of a recovery only drops what that has not read. */
@@ -237,34 +224,31 @@ function describeCopy(
   change: StoredChange,
   copy: StoredBytes,
   end?: StoryRecord,
-): Message | undefined {
-  const { run, host, own, down } = node;
-  const { key, by, operation, valueBytes = 0 } = change;
+): Damage | undefined {
+  const { run, own, down } = node;
+  const { by, operation, valueBytes = 0 } = change;
   const { written, position, file, bytes, path = run.trace.records[written]?.data.path } = copy;
-  if (copy.path === undefined) return stateFact(node, "nameless", path);
+  const about = { ...node.about, path: showPath(run, path) };
+  if (copy.path === undefined) return { ...about, how: "nameless" };
   if (bytes.length < valueBytes) {
     const last = own.findLast(
       (each) => is(each, "file-written") && each.data.inode === file.inode && each.index < (down?.index ?? 0),
     );
     const isCut = last !== undefined && extentOf(last).to === position + bytes.length;
-    return isCut ? stateFact(node, "part-written", path, { bytes: bytes.length, whole: valueBytes }) : undefined;
+    return isCut ? { ...about, how: "part-written", bytes: bytes.length, asked: valueBytes } : undefined;
   }
   const life = own.filter(({ index }) => index > written && index < (end?.index ?? Infinity));
   const start = life.findLastIndex((record) => is(record, "host-started"));
   const isInRecovery = end === undefined || (isFileCall(end) && !life.slice(start).some(showsService));
-  const isGone = own.some((record) => is(record, "host-started") && record.index > (end?.index ?? Infinity));
-  const id = isGone ? "intact-at-earlier-start" : "intact-at-start";
-  const intact = start >= 0 ? stateFact(node, id, path, { bytes: bytes.length }) : undefined;
-  if (intact !== undefined && isInRecovery) return intact;
-  if (end === undefined) return storyMessage("copies-bytes-kept", { key, hosts: host, path: showPath(run, path) });
+  if (start >= 0 && isInRecovery) return { ...about, how: "overlooked" };
+  if (end === undefined) return undefined;
   // Only a value shows whether a compaction has kept the change, and a newer change of the key may rightly replace it.
   const isSuperseded = run.operations.some(
     (each) => each.key === operation.key && !each.readOnly && each.index > operation.index && each.invoked < end.time,
   );
   if (by !== "value" || isSuperseded || !isFileCall(end)) return undefined;
-  const givenUp = stateFact(node, "given-up", path, describeGivingUp(run, end));
   // The node may have reused the place only because its recovery had overlooked the change.
-  return intact === undefined ? givenUp : storyMessage("sentences", {}, { first: intact, rest: givenUp });
+  return { ...about, how: "given-up", act: describeGivingUp(run, end), wasOverlooked: start >= 0 };
 }
 
 /** Returns the calls on files of the start or the request that a crash has interrupted. */
