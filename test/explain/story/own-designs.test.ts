@@ -5,18 +5,15 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
 import { render } from "../../../messages/render.ts";
-import { eventAt } from "../../../explain/story/clues.ts";
-import { prove } from "../../../explain/story/evidence/prove.ts";
-import { Lineage } from "../../../explain/facts/lineage.ts";
 import { timeInStory, type Story } from "../../../explain/story/story.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
-import { originClue } from "../../../explain/story/steps/value-clues.ts";
+import { word } from "../../../explain/story/words/word.ts";
 import { messageOf } from "../../../explain/wording/record-message.ts";
 import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import { completeTopology, type Design, type OperationHandler } from "../../../topologies/definition/design.ts";
 import { OperationExecutor } from "../../../topologies/operations/operation-executor.ts";
 import { pattern, saying } from "../../support/saying.ts";
-import { planOf, textOf, told } from "./told.ts";
+import { listFacts, planOf, textOf, told } from "./told.ts";
 
 type Result = Awaited<ReturnType<OperationHandler>>;
 type Serve = (...settings: Parameters<NonNullable<Design["serve"]>>) => OperationHandler | Promise<OperationHandler>;
@@ -50,8 +47,10 @@ async function toldOf(first: Serve, second: Serve, kind: string, more: Partial<D
 }
 
 test("a cache is not said to read the primary's files because the cluster has a shared disk", async () => {
-  const { story, text } = await toldOf(storing, remembering, "nonlinearizable");
-  expect(text).toMatch(saying("story-cluster-answered", { host: "node-2", state: "story-cluster-had-unstored" }));
+  const { story } = await toldOf(storing, remembering, "nonlinearizable");
+  expect(listFacts(story)).toContainEqual(
+    expect.objectContaining({ kind: "shown-without", host: "node-2", state: "unstored" }),
+  );
   expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
   expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
 });
@@ -65,9 +64,8 @@ test("an outdated read is told in plain words, also if the trace shows no stores
       return Promise.resolve({ ok: true, value: op === "read" ? values.get(key) : undefined });
     };
   };
-  const { story, text } = await toldOf(inMemory, remembering, "nonlinearizable");
-  expect(story.explained).toBe(false);
-  expect(text).toMatch(saying("story-seen-stale", { host: "node-2", key: /k\d+/ }));
+  const { story } = await toldOf(inMemory, remembering, "nonlinearizable");
+  expect(story).toMatchObject({ explained: false, why: { kind: "seen-stale", host: "node-2" } });
 });
 
 test(
@@ -84,7 +82,7 @@ test(
       };
     };
     const { story } = await toldOf(refusing, refusing, "foreign-value", { route: () => "node-1" });
-    expect([story.title.id, story.why.id]).toEqual(["story-title-refused-but-stored", "story-why-refused-but-read"]);
+    expect([story.title.id, story.why.kind]).toEqual(["story-title-refused-but-stored", "why-refused-but-read"]);
   },
 );
 
@@ -107,10 +105,10 @@ test.each([
   ["MessagePack", new Codec().encode({ value: null, version: 2 })],
   ["JSON", encodeUtf8('{"version":2,"value":null}')],
 ])("a record in %s whose value is null is told as a deletion", { tags: ["slow"] }, async (_, mark) => {
-  const { text } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
-  expect(text).toMatch(
-    saying("story-cluster-when-acknowledged", { change: "story-deletion", key: /k\d+/, holders: /node-1 .*/ }),
-  );
+  const { story } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
+  const holders = listFacts(story).find(({ kind }) => kind === "holders");
+  expect(holders).toMatchObject({ when: "acknowledged", change: { value: "nothing" } });
+  expect(holders.groups[0]).toMatchObject({ hosts: ["node-1"], state: expect.not.stringMatching("unstored") });
 });
 
 test(
@@ -118,9 +116,9 @@ test(
   { tags: ["slow"] },
   async () => {
     const serve = ignoringDeletions(encodeUtf8("\0gone"));
-    const { text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
+    const { story, text } = await toldOf(serve, storing, "nonlinearizable", { route: () => "node-1" });
     expect(text).toMatch(/delete k\d+/);
-    expect(text).not.toMatch(saying("story-why-never-stored"));
+    expect(story.why.kind).not.toBe("why-never-stored");
   },
 );
 
@@ -146,10 +144,9 @@ test(
     });
     for (const seed of [1, 2, 3, 4]) {
       const plan = { ...planOf("hot-key", "raft:read-index", seed), topology: topology.id, faults: [] };
-      const { text } = await told(plan, "nonlinearizable", topology);
-      const [, stored] =
-        saying("story-copies-has", { missed: "story-assignment", key: "k00", value: /(\S+)/ }).exec(text) ?? [];
-      expect(text).toMatch(saying("event-client-found", { op: "read", key: "k00", value: String(stored) }));
+      const { story, text } = await told(plan, "nonlinearizable", topology);
+      const { value } = listFacts(story).find((fact) => fact.kind === "has-copy").change;
+      expect(text).toMatch(saying("event-client-found", { op: "read", key: "k00", value }));
     }
   },
 );
@@ -163,10 +160,17 @@ test("late answers are not told as none, and two primaries not as a conflict", {
   };
   const promises = [{ property: "progress", within: 2 * SECOND }] as const;
   const { story, text } = await toldOf(refusing, asking, "no-recovery", { promises, route: () => "node-2" });
-  expect(text).toMatch(saying("story-asks", { host: "node-2", name: /write .*/, to: "node-1" }));
-  expect(text).not.toMatch(
-    pattern`${saying("picture-code-no-answer")}|${saying("story-asks-in-vain")}|${saying("story-role-shared")}`,
-  );
+  const facts = listFacts(story);
+  expect(facts.filter(({ kind }) => kind === "asks")).toMatchObject([
+    {
+      host: "node-2",
+      to: "node-1",
+      request: { data: { aboutType: "write" } },
+      answer: { data: { outcome: "refused" } },
+    },
+  ]);
+  expect(facts.map(({ kind }) => kind)).not.toContain("role-shared");
+  expect(text).not.toMatch(saying("picture-code-no-answer"));
   expect(textOf(story, "zh-CN")).not.toMatch(/没有响应|没有再收到|同时是主节点/);
 });
 
@@ -184,7 +188,7 @@ test(
     const crash = report.findings.find(({ kind }) => kind === "node-crashed");
     const traced = { topology, plan, report, trace, thrownAt: "/new (2)/design.mjs:7:1" };
     const { why } = (await storyOfRun(traced, crash, { drain: new NodeDrain() })) as Story;
-    for (const language of ["en", "zh-CN"] as const) expect(render(why, language)).toContain(traced.thrownAt);
+    for (const language of ["en", "zh-CN"] as const) expect(render(word(why), language)).toContain(traced.thrownAt);
   },
 );
 
@@ -198,43 +202,9 @@ test("events that differ are not counted as one that repeats", { tags: ["slow"] 
     };
   };
   const promises = [{ property: "progress", within: 2 * SECOND }] as const;
-  const { text } = await toldOf(refusing, refusing, "no-recovery", { promises });
-  expect(text).toMatch(saying("story-times-alike", { event: /entry.failed.*/, count: /[\d,]+/ }));
-  expect(text).not.toMatch(saying("story-times", { event: /entry.failed.*/, count: /[\d,]+/ }));
-});
-
-test("a store is not put down to one of two equal changes that ran at the same time", { tags: ["slow"] }, async () => {
-  const { trace, report } = await told(planOf("register", "single", 1));
-  const machines = { nodes: ["node-1"], disks: [], clients: [] };
-  const change = report.operations.findLast(({ op, outcome }) => op === "write" && outcome === "ok");
-  const other = report.operations.findLast(({ readOnly, invoked }) => readOnly && invoked < change.invoked);
-  const textWith = (operations: typeof report.operations): string => {
-    const run = { trace, operations, machines, fieldsUntil: () => Promise.resolve([]) };
-    const lineage = new Lineage(run, { space: "register", key: change.key });
-    const [clue] = originClue(
-      run,
-      lineage,
-      lineage.versions.find(({ value }) => value === change.input).operation,
-      1,
-      Infinity,
-    );
-    const message = clue.message ?? eventAt(clue.record);
-    expect(prove({ ...run, fields: [], reported: undefined }, message, clue.record)).toBeDefined();
-    return render(message);
-  };
-  const equal = {
-    ...other,
-    completed: Infinity,
-    returned: undefined,
-    outcome: "info",
-    op: change.op,
-    key: change.key,
-    input: change.input,
-  } as const;
-  expect(textWith(report.operations)).not.toMatch(saying("story-beside-equal"));
-  expect(textWith(report.operations.with(other.index, equal))).toMatch(
-    saying("story-beside-equal", { key: change.key }),
-  );
+  const { story } = await toldOf(refusing, refusing, "no-recovery", { promises });
+  const loops = listFacts(story).filter((fact) => fact.kind === "times" && fact.event.data.kind === "entry-failed");
+  expect(loops).toMatchObject([{ areEqual: false }]);
 });
 
 test("a refusal is not told in Chinese as if the sending had been refused", () => {

@@ -1,14 +1,16 @@
 import { describe, expect, test } from "vitest";
-import type { Message } from "../../../host/text/message.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
+import { CONCLUSIONS } from "../../../report/document/conclusions.ts";
+import { plantedDesignBugs } from "../../../scenarios/bugs/catalogue.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
 import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import type { StepWatch } from "../../../topologies/definition/step-invariant.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
-import { pattern, saying } from "../../support/saying.ts";
-import { firstTold, plainPlansOf, planOf, plansOf, told, withOwnTimeout, type Run } from "./told.ts";
+import { saying } from "../../support/saying.ts";
+import { firstTold, listFacts, plainPlansOf, planOf, plansOf, textOf, told, withOwnTimeout, type Run } from "./told.ts";
+import { untrueOutcome } from "./untrue-outcome.ts";
 import { untruths } from "./untruths.ts";
 
 const kindsOf = ({ story, trace }: Awaited<ReturnType<typeof told>>): string[] =>
@@ -25,17 +27,19 @@ describe("a value that is wrong", () => {
     async () => {
       const plan = withOwnTimeout(plainPlansOf("shard-chaos", "sharded:as-written")(1));
       const { story, read } = await told(plan, "lost-writes");
-      expect(story).toMatchObject({ explained: false, why: { id: "story-seen-stale", params: { host: read.node } } });
+      expect(story).toMatchObject({ explained: false, why: { kind: "seen-stale", host: read.node } });
     },
   );
 
   test("was lost when the writer's disk was wiped, and not again when it got a copy", { tags: ["slow"] }, async () => {
-    const { text, write } = await firstTold(plansOf("hard-failover", "wal-stream:async"), {
+    const { story, write } = await firstTold(plansOf("hard-failover", "wal-stream:async"), {
       kind: "lost-writes",
       where: (run) => eventsBetween(run, "host-wiped").some(({ host }) => host === run.write.node),
     });
-    expect(text.match(new RegExp(pattern`${write.node}: ${saying("event-host-wiped")}`, "g"))).toHaveLength(1);
-    expect(text).not.toMatch(saying("story-copied-over"));
+    const facts = listFacts(story);
+    const wipes = facts.filter((fact) => fact.kind === "event" && fact.data.kind === "host-wiped");
+    expect(wipes.filter(({ hosts }) => hosts.includes(write.node))).toHaveLength(1);
+    expect(facts).not.toContainEqual(expect.objectContaining({ kind: "stored", how: "copied", isUndone: true }));
   });
 
   test(
@@ -81,7 +85,7 @@ describe("a value that is wrong", () => {
     // With balanced leaders, this seed takes another course, and its loss has another explanation.
     const settings = { ...plan.cluster.settings, balanceLeaders: false };
     const found = await told({ ...plan, cluster: { ...plan.cluster, settings } }, "wrong-total");
-    expect(found.story.why.id).toBe("story-why-copy-missing");
+    expect(found.story.why).toMatchObject({ kind: "wrong-group", how: "copy-missing" });
     expect(kindsOf(found)).toContain("shard-hand-over");
   });
 });
@@ -104,11 +108,11 @@ describe("replicas that differ", () => {
       kind: "divergence",
       where: ({ report }) => report.operations.some(({ error }) => error === "send-failed"),
     });
-    expect(text).toMatch(
-      saying("story-differ", { host: "node-1", key: /k\d+/, value: /\S+/, other: "node-2", otherValue: /\S+/ }),
+    expect(listFacts(story)).toContainEqual(
+      expect.objectContaining({ kind: "differ", host: "node-1", other: "node-2" }),
     );
     expect(story.cause.kind).toBe("never-arrived");
-    expect(text).toMatch(saying("story-cluster-sent-nothing", { writer: "node-1", host: "node-2" }));
+    expect(story.why).toMatchObject({ cause: { kind: "sent-nothing", writer: "node-1", host: "node-2" } });
     expect(text).toContain("send-failed");
   });
 });
@@ -126,7 +130,12 @@ describe("a broken invariant", () => {
       };
       const topology = { ...raftReadIndex, startNode, invariants: [{ name: "few", watch: () => ({ check }) }] };
       const { story, text } = await told(planOf("register", topology.id, 1), undefined, topology);
-      expect(text).toMatch(/three\. node-1: role=\w+ .*commit=/);
+      const { fact } = story.steps.find(({ wrong }) => wrong);
+      expect(fact).toMatchObject({
+        kind: "with-states",
+        states: ["node-1", "node-2", "node-3"].map((host) => ({ host })),
+      });
+      expect(text).toMatch(/three\. node-1 is \w+ \(.*commit = /);
       expect(text).toContain("my-event answer=42");
       expect(story.explained).toBe(false);
     },
@@ -137,7 +146,7 @@ describe("a broken invariant", () => {
     const drawn = planOf("cut-handover", raftReadIndex.id, 1);
     const plan = { ...drawn, healing: { ...drawn.healing, rest: true } };
     const { story } = await told(plan, "not-cleaned-up", { ...raftReadIndex, leftovers });
-    expect(story).toMatchObject({ explained: false, why: { params: { reported: "leftover-copy" } } });
+    expect(story).toMatchObject({ explained: false, why: { kind: "reported", message: { id: "leftover-copy" } } });
   });
 });
 
@@ -153,17 +162,38 @@ test("a vanished table is that of the client's own read, and was deleted before 
 
 test("the check of stories notices a wrong value and a missing column", { tags: ["slow"] }, async () => {
   const { story, ...run } = await told(keptCases().get("scenarios/cases/missed-entry.json").plan);
-  const changed = (message: Message, params: Message["params"]) => ({
-    ...message,
-    params: { ...message.params, ...params },
-  });
-  const steps = story.steps.map((step) => ({ ...step, message: changed(step.message, { value: "other-1" }) }));
-  expect(await untruths({ ...story, steps }, run)).toContainEqual(
-    expect.stringMatching(
-      pattern`${saying("story-stored", { value: "other-1" })}|${saying("trace-key-stored", { value: "other-1" })}`,
-    ),
-  );
+  const steps = story.steps.map((step) => ({ ...step, fact: { ...step.fact, value: "other-1" } }));
+  expect(await untruths({ ...story, steps }, run)).toContainEqual(expect.stringContaining('"other-1"'));
   expect(await untruths({ ...story, machines: story.machines.slice(1) }, run)).toContainEqual(
     expect.stringContaining("has no column"),
   );
+});
+
+test("the check of stories notices a change that another node has shown early", { tags: ["slow"] }, async () => {
+  const { run } = CONCLUSIONS.find(({ id }) => id === "full-sync");
+  const { story, ...traced } = await told(planOf(run.scenario, run.topology, run.seed));
+  expect(story).toMatchObject({ cause: { isShownEarly: true }, why: { kind: "missed" } });
+  const why = { ...story.why, promise: { ...story.why.promise, host: "node-9" } };
+  expect(untrueOutcome({ ...story, why }, traced)).toEqual(["nothing was shown early"]);
+});
+
+describe("a story", { tags: ["slow"] }, () => {
+  test("does not say that a node answered, if nobody read", async () => {
+    const { story, text } = await told(keptCases().get("scenarios/cases/missed-entry.json").plan);
+    expect(text).not.toMatch(/answered|the read/i);
+    expect(textOf(story, "zh-CN")).not.toMatch(/读请求|读开始/);
+  });
+
+  test("says that a read skipped a table which went missing meanwhile", async () => {
+    const { story, read } = await firstTold(plansOf("compaction-race", plantedDesignBugs.get("SS-3").topology.id), {
+      where: ({ events }) => events("table-missing").length > 0,
+    });
+    expect(story.why).toMatchObject({ kind: "old-files", how: "table-skipped", host: read.node });
+  });
+
+  test("names the mechanism that a mode with hashed routes lacks, and not only its base", async () => {
+    const { story, text } = await firstTold(plansOf("calm-move-shard", "sharded:read-index+hash-over-ranges"));
+    expect(text).toMatch(saying("mechanism-route-epochs"));
+    expect(textOf(story, "zh-CN")).toContain("路由带版本");
+  });
 });

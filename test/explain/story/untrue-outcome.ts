@@ -1,7 +1,7 @@
-import { observationsOf } from "../../../explain/facts/observations.ts";
+import { effectsOf, observationsOf } from "../../../explain/facts/observations.ts";
+import { listParts } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
-import { nestedIn } from "../../../messages/render.ts";
 
 /** Checks what a story says about the data against its outcome, and returns what is wrong with it. */
 export function untrueOutcome(story: Story, run: TracedRun): string[] {
@@ -19,15 +19,17 @@ export function untrueOutcome(story: Story, run: TracedRun): string[] {
 
 /** Whether the node that the cause names answered a read with the followed write before that was acknowledged. */
 function wasShownEarly({ why, copies }: Story, { report: { operations } }: TracedRun): boolean {
-  const { params } = why.id === "story-why-clock-stopped" ? nestedIn(why.params, "why") : why;
-  const write = operations[Number(params["operation"])];
+  const { host, change } = listParts(why).find((fact) => fact.kind === "holders");
+  const writes = operations.filter((each) => effectsOf(each).some(({ key }) => key === change.key));
   return operations.some(
     (read) =>
-      read.node === params["sentences.first.host"] &&
+      read.node === host &&
       // A scan, a transaction or a compare-and-set also shows values, each in a form of its own.
-      (read.op !== "read" || (read.key === write.key && (read.value ?? null) === copies.value)) &&
+      (read.op !== "read" || (read.key === change.key && (read.value ?? null) === copies.value)) &&
       observationsOf(read).length > 0 &&
-      read.completed > write.invoked &&
-      read.completed < write.completed,
+      writes.some(
+        ({ op, input, invoked, completed }) =>
+          (op !== "write" || input === copies.value) && invoked < read.completed && read.completed < completed,
+      ),
   );
 }

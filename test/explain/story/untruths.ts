@@ -1,4 +1,5 @@
 /** Checks the facts of a story against the records of its run. It shares no code with the trails that find them. */
+import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { StoryRecord } from "../../../explain/facts/events.ts";
 import { listParts, type Fact, type FactOf } from "../../../explain/story/fact.ts";
@@ -48,6 +49,33 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   },
   "why-twice": ({ host, key, value }, { past }) =>
     past.some((each) => each.host === host && each.data.key === key && shows(each.data.value, value)),
+  lost: ({ host, how }, { past }) => {
+    const causes = { crash: /^(host-|fault-began|program-)/, wipe: /-wiped$/, restart: /^host-started$/ }[how];
+    return causes === undefined || past.some((each) => each.host === host && causes.test(each.data.kind));
+  },
+  "took-over": ({ host, leader }, { record }) =>
+    record.host === host && (record.data.kind !== "epoch-began" || record.data.epoch === leader.epoch),
+  holders: ({ change: { key, value, of }, groups, evidence: [reply] }, { run }) => {
+    const before = run.trace.records.slice(0, reply + 1) as StoryRecord[];
+    const stores = before.filter(({ data }) => data.key === key && data.kind === "key-stored");
+    const isCheckable = of === "write" && value !== "nothing" && stores.some(({ data }) => shows(data.value, value));
+    // A node may also have got the value with a copy of the data.
+    const hasApplied = (host: string): boolean =>
+      stores.some((each) => each.host === host && shows(each.data.value, value)) ||
+      before.some((each) => each.host === host && each.data.kind === "database-opened" && each.index > stores[0].index);
+    return !isCheckable || groups.every(({ hosts, state }) => state !== "applied" || hosts.every(hasApplied));
+  },
+  "wrote-copy": ({ host, path }, { record }) => record.host === host && path.endsWith(basename(record.data.path)),
+  fault: ({ lasted }, { record, run }) =>
+    lasted === undefined || run.report.faults.some(({ strike }) => strike?.to === record.time + lasted),
+  "file-gone": ({ host, how, file, gap }, { past }) => {
+    const times = new Set(past.filter((each) => each.host === host).map(({ time }) => time));
+    const unlinks = past.filter(({ data }) => data.kind === "file-unlinked" && data.path.endsWith(file));
+    return how === "file-dropped" || unlinks.some(({ time }) => times.has(time + gap));
+  },
+  acknowledged: ({ holders, nodes }, { past }) =>
+    holders.length <= nodes &&
+    holders.every((host) => past.some((each) => each.host === host && /sync/.test(each.data.kind))),
 };
 
 /** A long list is shown by its end. */
