@@ -8,6 +8,7 @@ import type { RunOverview } from "../../report/hunt/shown-run.ts";
 import { usePage } from "../shell/page.ts";
 import { StoryLanes } from "./story-lanes.tsx";
 import { word } from "../../explain/story/words/word.ts";
+import { printable } from "../../messages/printable.ts";
 
 interface Props {
   readonly story: Story;
@@ -39,7 +40,7 @@ export function StorySteps({ story, overview, onPoint }: Props) {
             {tell(fact)}
             {log.map((line, at) => (
               <samp key={at} class="hunt-step-log">
-                {line}
+                {printable(line)}
               </samp>
             ))}
             {causes.filter(isShown).map((cause) => (

@@ -33,7 +33,7 @@ test("the story of a saved case repeats no experiment, unless their file is dama
     );
     return { why: story.why, ext4: story.ext4, runs };
   };
-  expect(first.why.id).toBe("story-why-experiment");
+  expect(first.why.kind).toBe("proven-loss");
   expect(await tellAgain()).toEqual({ why: first.why, ext4: first.ext4, runs: 1 });
   writeFileSync(`${file}.experiments`, '{ "schema": 1, "stories": { "key": { "ext4": "yes" } } }');
   expect(await tellAgain()).toEqual({ why: first.why, ext4: first.ext4, runs: 3 });

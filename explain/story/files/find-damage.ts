@@ -215,7 +215,7 @@ function tellCopy(node: NodeRecords, change: StoredChange): ToldDamage {
     ...clueAt(naming, Weight.ESSENTIAL),
     ...damage,
   ];
-  return { damage: (copy && describeCopy(node, change, copy, end)) ?? describeLateWrite(node, change), clues };
+  return { damage: describeLateWrite(node, change) ?? (copy && describeCopy(node, change, copy, end)), clues };
 }
 
 /** @param end the record since which the copy is gone. A call of a recovery only drops what that has not read. */

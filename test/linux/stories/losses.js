@@ -21,17 +21,24 @@ const RUNS = 60;
 
 /** @typedef {{ facts: string[], why: string }} Story */
 
-const NO_MISSING_SYNC = [saying("story-experiment-needless"), saying("story-experiment-recurs")];
-const UNSYNCED = [saying("loss-relied-acknowledged"), saying("loss-relied-shown"), saying("loss-relied-renamed")];
+const NO_MISSING_SYNC = [
+  saying("story-damage-emptied"),
+  saying("story-damage-given-up"),
+  saying("story-damage-given-up-after-start"),
+  saying("story-damage-overlooked"),
+  saying("story-experiment-needless"),
+  saying("story-experiment-recurs"),
+];
+const UNSYNCED = [saying("story-relied-acknowledged"), saying("story-relied-shown"), saying("story-relied-renamed")];
 
 /** The sentences of which the story of each server must have one. @type {Record<string, RegExp[]>} */
 const CAUSES = {
   "node-no-sync": UNSYNCED,
-  "node-no-folder-sync": [saying("loss-spared-names")],
-  "node-compacts-in-place": [saying("loss-relied-rewritten"), ...NO_MISSING_SYNC],
+  "node-no-folder-sync": [saying("story-spared-names")],
+  "node-compacts-in-place": [saying("story-relied-rewritten"), ...NO_MISSING_SYNC],
   "node-compaction-skips-key": NO_MISSING_SYNC,
-  "node-retries-sync": [saying("loss-sync-dropped")],
-  "rust-unsynced-copy": [saying("loss-relied-renamed")],
+  "node-retries-sync": [saying("story-sync-dropped")],
+  "rust-unsynced-copy": [saying("story-relied-renamed")],
   "rust-overwrites-log": NO_MISSING_SYNC,
   redis: UNSYNCED,
   beanstalkd: [...UNSYNCED, saying("story-experiment-out-of-budget")],

@@ -8,11 +8,11 @@ import { text } from "../../../sim/fs/support/world.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { saying } from "../../../support/saying.ts";
 import { atCall, atEnd, KILL, POWER_LOSS, tellStore, type Files, type Store } from "./store.ts";
+import { listFacts } from "../told.ts";
 
 type Save = Store["save"];
 
 const CURED = "experiment-cured";
-const NEEDLESS = "experiment-needless";
 const ALWAYS = 1_000_000;
 const duringFirstWrite = (fault: Fault): PlannedFault => planned(fault, { at: 5, lasts: 10 });
 const failedSync = (mode: "marked-clean" | "stays-dirty") =>
@@ -40,18 +40,18 @@ async function loadStrictly(files: Files): Promise<string> {
 const tellFirst = (store: Store, faults: PlannedFault[]) => findSeed((seed) => tellStore(store, faults, seed), Boolean);
 
 test.each<[string, Save, PlannedFault[], string[]]>([
-  ["no sync", unsynced, [atEnd(POWER_LOSS)], ["relied-acknowledged", "sync-never"]],
+  ["no sync", unsynced, [atEnd(POWER_LOSS)], ["relied-acknowledged", "sync-none"]],
   [
     "a sync before the write",
     (files, record) => files.open("/log").then((log) => log.sync().then(() => files.append("/log", record))),
     [atEnd(POWER_LOSS)],
-    ["relied-acknowledged", "sync-not-again"],
+    ["relied-acknowledged", "sync-none"],
   ],
   [
     "a write after the answer",
     async (files, record) => void files.host.clock.sleep(MILLISECOND).then(() => files.append("/log", record)),
     [atEnd(POWER_LOSS)],
-    ["relied-acknowledged-unwritten", "sync-never"],
+    ["relied-acknowledged-unwritten", "sync-none"],
   ],
   [
     "a sync that begins before the write",
@@ -84,13 +84,13 @@ test.each<[string, Save, PlannedFault[], string[]]>([
     "a new file in an unsynced folder",
     (files, record) => files.appendSynced("/table", record),
     [atEnd(POWER_LOSS)],
-    ["relied-acknowledged", "sync-not-again"],
+    ["relied-acknowledged", "sync-none"],
   ],
   [
     "a new file of which nothing is synced",
     (files, record) => files.append("/table", record),
     [atEnd(POWER_LOSS)],
-    ["relied-acknowledged", "sync-not-again"],
+    ["relied-acknowledged", "sync-none"],
   ],
   [
     "a rename without a sync",
@@ -100,7 +100,7 @@ test.each<[string, Save, PlannedFault[], string[]]>([
       await files.fs.syncDirectory("/");
     }),
     [atEnd(POWER_LOSS)],
-    ["relied-renamed", "sync-never"],
+    ["relied-renamed", "sync-none"],
   ],
   [
     "a log that is removed before its table is durable",
@@ -110,7 +110,7 @@ test.each<[string, Save, PlannedFault[], string[]]>([
       await files.fs.syncDirectory("/");
     }),
     [atEnd(POWER_LOSS)],
-    ["relied-gave-up", "sync-never"],
+    ["relied-gave-up", "sync-none"],
   ],
   [
     "a log that is emptied before its table is written",
@@ -119,7 +119,7 @@ test.each<[string, Save, PlannedFault[], string[]]>([
       await files.appendSynced("/table", all);
     }),
     [atEnd(POWER_LOSS)],
-    ["relied-gave-up-first", "unfinished"],
+    ["relied-gave-up-first", "sync-none"],
   ],
   [
     "a rewrite in place",
@@ -131,21 +131,21 @@ test.each<[string, Save, PlannedFault[], string[]]>([
   expect((await tellFirst({ save }, faults)).said).toEqual([...said, CURED]);
   const encoded = await tellFirst({ save, encodes: true }, faults);
   // Without its bytes, nothing shows that a write after the answer is the first one of the change.
-  const expected = name === "a write after the answer" ? ["relied-acknowledged", "sync-never"] : said;
+  const expected = name === "a write after the answer" ? ["relied-acknowledged", "sync-none"] : said;
   expect(encoded.said).toEqual([...expected, CURED]);
 });
 
-test("a file that the node never synced is said to have been made durable after the first start", async () => {
+test("the sync with which Faultline makes a first start durable does not count for a later write", async () => {
   const story = await tellFirst({ save: unsynced, firstRecord: "zero=value-0|0|;" }, [atEnd(POWER_LOSS)]);
-  expect(story.said).toEqual(["relied-acknowledged", "sync-only-first-start", CURED]);
+  expect(story.said).toEqual(["relied-acknowledged", "sync-none", CURED]);
 });
 
 test("the story names the file and its write, and no other file that the power loss has harmed", async () => {
   const save: Save = (files, record) => files.append("/harmless", "notes").then(() => files.append("/log", record));
   const story = await tellFirst({ save }, [atEnd(POWER_LOSS)]);
-  const write = { key: "first", path: "/data/log", position: 6, start: 0 };
-  expect(story.text).toMatch(saying("bytes-written-within", write));
-  expect(story.text).toMatch(saying("loss-spared-data", { path: "/data/log" }));
+  const write = { kind: "change-written", key: "first", path: "/data/log", start: 0 };
+  expect(listFacts(story.story)).toContainEqual(expect.objectContaining(write));
+  expect(story.story.why).toMatchObject({ proof: { spared: [{ of: "data", path: "/data/log" }] } });
   expect(story.text).not.toContain("harmless");
   expect(story.experiments).toBe(1);
 });
@@ -160,13 +160,13 @@ test("a short write of the lost change has only one step", async () => {
   const faults = [duringFirstWrite({ kind: "short-transfer", perMillion: ALWAYS }), atEnd(KILL)];
   const { text } = await tellFirst({ save: correct }, faults);
   expect(String(text).match(new RegExp(saying("event-file-written-short"), "g"))).toHaveLength(1);
-  expect(text).not.toMatch(saying("bytes-written-within"));
+  expect(text).not.toMatch(saying("story-change-written"));
 });
 
 test("a node that cannot start after a torn write is not told that a sync is missing", async () => {
   const torn = [atCall({ kind: "power-loss" }, "pwrite", "ends")];
   const { said } = await tellFirst({ save: correct, load: loadStrictly }, torn);
-  expect(said).toEqual(["torn-in-sync", "torn-not-coped", CURED]);
+  expect(said).toEqual(["torn", "sync-under-way", CURED]);
 });
 
 /** The power fails in the first write. The second one follows when its client has given up, and a kill ends the run. */
@@ -177,7 +177,7 @@ const TEARS_FIRST_WRITE = [
 
 test("a write behind a torn one is put down to the recovery, after a run with other timing", async () => {
   const { said, experiments } = await tellFirst({ save: correct }, TEARS_FIRST_WRITE);
-  expect(said).toEqual(["torn-in-sync", "torn-not-coped", "written-behind", CURED]);
+  expect(said).toEqual(["torn", "sync-under-way", "written-behind", CURED]);
   expect(experiments).toBe(2);
 });
 
@@ -190,7 +190,7 @@ test("an earlier torn write is no suspect if the node itself removes the change 
     { ...TEARS_FIRST_WRITE[0], fault: POWER_LOSS },
     TEARS_FIRST_WRITE[1],
   ]);
-  expect([said, experiments]).toEqual([["given-up", NEEDLESS], 0]);
+  expect([said, experiments]).toEqual([["given-up"], 0]);
 });
 
 test("a node that cannot start without a file that it never synced is told so", async () => {
@@ -201,11 +201,11 @@ test("a node that cannot start without a file that it never synced is told so", 
   };
   const synced: Save = (files, ...rest) => save(files, ...rest).then(() => files.fs.syncDirectory("/"));
   const { said } = await tellFirst({ save: synced, load }, [atEnd(POWER_LOSS)]);
-  expect(said).toEqual(["unfinished", "sync-never", "answered-meanwhile", "not-coped", CURED]);
+  expect(said).toEqual(["relied-not", "sync-none", CURED]);
 });
 
 test.each<[string, Store, PlannedFault[], string[]]>([
-  ["a value that stays in memory", { save: async () => {} }, [atEnd(KILL)], ["acknowledged-no-write", NEEDLESS]],
+  ["a value that stays in memory", { save: async () => {} }, [atEnd(KILL)], ["unwritten"]],
   [
     "a write after the answer that is never completed",
     {
@@ -214,13 +214,13 @@ test.each<[string, Store, PlannedFault[], string[]]>([
       load: async () => "",
     },
     [atEnd(KILL)],
-    ["relied-acknowledged-unwritten", "intact-at-start", NEEDLESS],
+    ["written-late"],
   ],
   [
     "an ignored error",
     { save: ignoresErrors },
     [duringFirstWrite({ kind: "disk-full" }), atEnd(KILL)],
-    ["error-acknowledged", NEEDLESS],
+    ["error-acknowledged"],
   ],
   [
     "a log that is given up after an error",
@@ -233,7 +233,7 @@ test.each<[string, Store, PlannedFault[], string[]]>([
       },
     },
     [duringFirstWrite({ kind: "disk-full" }), atEnd(KILL)],
-    ["acknowledged-no-write", "error-before", NEEDLESS],
+    ["unwritten", "error-before"],
   ],
   [
     "a failed read that a start takes for an empty log",
@@ -246,22 +246,22 @@ test.each<[string, Store, PlannedFault[], string[]]>([
         trigger: { step: { call: "open", edge: "begins", file: "log" }, nth: 1 },
       },
     ],
-    ["error-in-start", "intact-at-start", NEEDLESS],
+    ["error-in-start"],
   ],
   [
     "an ignored short write",
     { save: correct },
     [duringFirstWrite({ kind: "short-transfer", perMillion: ALWAYS }), atEnd(KILL)],
-    ["short-acknowledged", NEEDLESS],
+    ["short-acknowledged"],
   ],
-  ["a kill after a truncation", { save: inPlace }, [atCall(KILL, "open", "ends")], ["emptied", NEEDLESS]],
+  ["a kill after a truncation", { save: inPlace }, [atCall(KILL, "open", "ends")], ["emptied"]],
   [
     "a compaction that skips a key",
     {
       save: compacting((files, all) => files.appendSynced("/log", all.slice(all.indexOf("second")), OpenFlag.TRUNCATE)),
     },
     [atEnd(KILL)],
-    ["given-up", NEEDLESS],
+    ["given-up"],
   ],
   [
     "a removed log that a power loss brings back",
@@ -270,7 +270,7 @@ test.each<[string, Store, PlannedFault[], string[]]>([
       load: async () => "",
     },
     [atEnd(POWER_LOSS)],
-    ["given-up", "experiment-recurs"],
+    ["given-up"],
   ],
   [
     "a write to a removed file",
@@ -282,16 +282,18 @@ test.each<[string, Store, PlannedFault[], string[]]>([
       },
     },
     [atEnd(KILL)],
-    ["nameless", NEEDLESS],
+    ["nameless"],
   ],
   [
     "a recovery that reads nothing, beside a harmless loss",
     { save: (files, ...rest) => correct(files, ...rest).then(() => files.append("/notes", "1")), load: async () => "" },
     [atEnd(POWER_LOSS)],
-    ["intact-at-start", "experiment-recurs"],
+    ["overlooked"],
   ],
-])("no missing sync is blamed for %s", async (_, store, faults, said) => {
-  expect((await tellFirst(store, faults)).said).toEqual(said);
+])("the cause is %s, and no missing sync", async (_, store, faults, said) => {
+  const told = await tellFirst(store, faults);
+  expect(told.said).toEqual(said);
+  expect(told.story).toMatchObject({ explained: true, why: { kind: "damage" } });
 });
 
 test("an experiment in which the read no longer takes place proves nothing", async () => {

@@ -14,7 +14,8 @@ import { completeTopology } from "../../../../topologies/definition/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
 import { readText, text } from "../../../sim/fs/support/world.ts";
-import { listIds, textOf } from "../told.ts";
+import { listFacts, textOf } from "../told.ts";
+import type { Fact } from "../../../../explain/story/fact.ts";
 
 /** The files of a node. Each call leaves its file unsynced. */
 export class Files {
@@ -97,7 +98,7 @@ const swapCase = (letter: string): string => (letter < "a" ? letter.toLowerCase(
 /**
  * Writes the keys "first" and "second", and tells the first finding as that of a server.
  *
- * @returns the ids of the sentences about files, without those of their parts, and the number of experiments
+ * @returns the story, what it says about files, and the number of experiments
  */
 export async function tellStore(store: Store, faults: PlannedFault[], seed = 1) {
   const topology = designOf(store);
@@ -122,11 +123,15 @@ export async function tellStore(store: Store, faults: PlannedFault[], seed = 1) 
   const harm = harmShownBy(report, finding);
   const asServer = { ...run, experiment, isCompiled: true, mountPoint: "/data" };
   const story = await tellFinding(asServer, withEvidence(finding, harm), harm, true);
-  expect(story.omitted).toEqual([]);
-  const isSentence = (id: string): boolean =>
-    /^(loss|file-fact|story-experiment|story-copies-bytes)-/.test(id) &&
-    !/^loss-(undone|target|spared)-|-and$/.test(id);
-  const said = listIds(story).filter(isSentence);
   for (const language of ["en", "zh-CN"]) expect(textOf(story, language)).not.toMatch(/\{\w+\}|undefined|NaN/);
-  return { said: said.map((id) => id.replace(/^(loss|file-fact|story)-/, "")), text: textOf(story), experiments };
+  return { story, said: listFacts(story).flatMap(summarize), text: textOf(story), experiments };
+}
+
+function summarize(fact: Fact): string[] {
+  if (fact.kind === "experiment") return [`experiment-${fact.outcome}`];
+  if (fact.kind === "damage") return [fact.how, ...("error" in fact && fact.error ? ["error-before"] : [])];
+  if (fact.kind !== "unsynced") return [];
+  const { reliance, torn, sync, isWrittenBehind } = fact;
+  const mistake = torn === undefined ? `relied-${reliance?.how ?? "not"}` : "torn";
+  return [mistake, `sync-${sync.how}`, ...(isWrittenBehind && !reliance ? ["written-behind"] : [])];
 }

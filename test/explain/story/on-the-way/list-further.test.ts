@@ -12,7 +12,7 @@ import { completeTopology, type Design } from "../../../../topologies/definition
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
 import { saying } from "../../../support/saying.ts";
-import { listIds, listParts, told } from "../told.ts";
+import { listFacts, told } from "../told.ts";
 
 /** Tells the story of a node that acknowledges each write after `store`, and forgets it. */
 function tellForgetful(clients: ClientPlan[], faults: Plan["faults"] = [], store?: Design["serve"]) {
@@ -124,7 +124,7 @@ test.each([
     clientDoing("second", [write("key", "two")], { wait: wait * MILLISECOND }),
   ];
   const { story } = await tellForgetful(clients, [], store);
-  expect(listIds(story).filter((id) => id === "story-overlaps")).toHaveLength(overlaps);
+  expect(listFacts(story).filter(({ kind }) => kind === "overlaps")).toHaveLength(overlaps);
 });
 
 test("a process that ends by itself after a disk's error has a step, although no fault has ended it", async () => {

@@ -31,5 +31,5 @@ test("the last change before a kill is a step, although it names its row only by
   } as unknown as ToldRun;
   const kill = records.at(-1) as StoryRecord;
   const steps = listChangeSteps(run, "k2", kill, [kill.time]);
-  expect(steps.map(({ message }) => message?.params["statement"])).toEqual([CHANGES[2], CHANGES[0]]);
+  expect(steps.map(({ fact }) => fact)).toMatchObject([{ statement: CHANGES[2] }, { statement: CHANGES[0] }]);
 });

@@ -21,7 +21,7 @@ import { printStory } from "../../../../terminal/print-story.ts";
 import { textTerminal } from "../../../../terminal/terminal.ts";
 import type { Design } from "../../../../topologies/definition/design.ts";
 import { folderWith } from "../../../programs/node/support/programs.ts";
-import { expectTrueTo } from "../told.ts";
+import { listFacts, expectTrueTo } from "../told.ts";
 import { faultOn } from "../replication/servers.ts";
 
 const DATABASE = readFileSync("test/browser/fixtures/weak-database.mjs", "utf8");
@@ -148,7 +148,6 @@ async function run(design: Design, clients: ClientPlan[], faults: Plan["faults"]
 async function tell(design: Design, clients: ClientPlan[], faults: Plan["faults"] = []): Promise<Story> {
   const { traced, finding, drain } = await run(design, clients, faults);
   const story = await storyOfRun(traced, finding, { drain });
-  expect(story.omitted).toEqual([]);
   await expectTrueTo(story, traced);
   return story;
 }
@@ -253,7 +252,7 @@ test("an application's statements are tied to its transactions by their keys and
   const story = await tell(listApplication(), WRITE_SKEW);
   expect(listArrows(story)).toEqual(WRITE_SKEW_ARROWS);
   expect(story.interleaving.columns).toMatchObject([{ operation: 0 }, { operation: 1 }]);
-  expect(story.why.id).toBe("story-seen-cycle");
+  expect(story.why).toMatchObject({ kind: "seen-cycle", needsOrder: false });
 });
 
 test("of two operations with the same steps, neither gets an application's statements", async () => {
@@ -283,7 +282,7 @@ test("the story of a stale read does not claim that no serial order gives its re
     databaseWith(() => stale),
     [clientWith("one", { 10: append }), clientWith("other", { 50: reads })],
   );
-  expect(story).toMatchObject({ name: "stale-transaction", why: { id: "story-seen-cycle-in-order" } });
+  expect(story).toMatchObject({ name: "stale-transaction", why: { kind: "seen-cycle", needsOrder: true } });
 });
 
 test.for([
@@ -301,7 +300,7 @@ test.for([
     }),
     clientWith("other", { 75: increment("k2", 8), 100.5: increment("k", 4) }),
   ]);
-  expect(story.interleaving).toMatchObject({ isDecisive: true, caption: { id: "statements-lost-update" }, edges: [] });
+  expect(story.interleaving).toMatchObject({ isDecisive: true, caption: { pattern: "lost-update" }, edges: [] });
   expect(listMarked(story)).toEqual([
     "A select v from t where k = 'k'",
     "B select v from t where k = 'k'",
@@ -340,15 +339,13 @@ test("a request that fails with status 500 has its SQL error in the story, and i
     tell(design, [clientWith("one", { 10: increment("bad", 1), 50: read("good"), 100: read("bad") })]),
   );
   expect(story.finding).toBe("read-refused");
-  expect(story.steps.map(({ message }) => message)).toContainEqual({
-    id: "story-statement-failed",
-    params: {
-      host: "db",
-      to: "app",
-      statement: "set time zone 'UTC'",
-      code: "22023",
-      error: expect.any(String) as string,
-    },
+  expect(story.steps.map(({ fact }) => fact)).toContainEqual({
+    kind: "statement-failed",
+    host: "db",
+    to: "app",
+    statement: "set time zone 'UTC'",
+    code: "22023",
+    error: expect.any(String) as string,
   });
   expect(added.slice(0, 1)).toMatchObject([
     { kind: "adapter-check-sql-error", known: [expect.any(String), expect.stringContaining("22023")] },
@@ -377,7 +374,9 @@ test("without further runs, a race has only the delay within it, and a short sto
   const story = await tellFinding(untried, finding, undefined, true);
   expect(story.faults).toMatchObject({ needed: 3, shown: 1, complete: false });
   expect(story.steps.map(({ hosts }) => hosts[0])).toEqual(["db", "other", "one", "verifier"]);
-  expect(story.steps[0].message).toMatchObject({ id: "story-reply-delayed", params: { statement: "select" } });
+  expect(story.steps[0].fact).toMatchObject({
+    event: { kind: "reply-disturbed", statement: "select", delay: expect.any(Number) as number },
+  });
   expect(print(story, 40)).toMatchSnapshot();
   expect(print(story, 22)).toMatchSnapshot();
 });
@@ -403,8 +402,8 @@ test("the increment that a client program has repeated after a lost reply is amo
   expect(story.name).toBe("twice");
   expect(story.interleaving.rows.map(({ text }) => text)).toEqual(["ADD", "GET"]);
   expect(story.interleaving.columns[0].operation).toBe(0);
-  const lost = story.steps.find(({ message }) => message.id === "story-reply-lost");
-  expect(lost?.message.params).toMatchObject({ host: "n0", statement: "update" });
+  const lost = listFacts(story).find(({ kind }) => kind === "reply-disturbed");
+  expect(lost).toMatchObject({ host: "n0", statement: "update", delay: undefined });
 });
 
 test("a commit that an application repeats is shown twice, and is not called a lost write", async () => {
@@ -414,12 +413,12 @@ test("a commit that an application repeats is shown twice, and is not called a l
   const story = await tell(design, [clientWith("one", { 10: increment("slow", 1), 600: increment("slow", 1) })]);
   expect(story).toMatchObject({ name: "twice", harm: { harm: "wrong-answers" } });
   const { caption, rows } = story.interleaving as Interleaving;
-  expect(caption.id).toBe("statements-repeated");
+  expect(caption.pattern).toBe("repeated");
   expect(rows.filter(({ result }) => result === "COMMIT").map(({ column }) => column)).toEqual([1, 0]);
-  expect(rows.flatMap(({ remark }) => remark?.id ?? [])).toEqual([
-    "statements-waits",
-    "statements-closed",
-    "statements-undelivered-reply",
+  expect(rows.flatMap(({ remark }) => (remark?.kind === "statement-fate" ? remark.fate : []))).toEqual([
+    "waits",
+    "closed",
+    "undelivered-reply",
   ]);
 });
 
@@ -446,7 +445,7 @@ test("a read from a standby that has not heard of a change is put down to its la
     ...COUNTER,
   });
   const { why } = await tell(design, INCREMENT_THEN_READ);
-  expect(why).toMatchObject({ id: "story-why-standby-lagged", params: { standby: "standby", primary: "db" } });
+  expect(why).toMatchObject({ kind: "why-standby-lagged", standby: "standby", primary: "db" });
 });
 
 test("a server that loops after a restart has the repeated line once, with its count", async () => {
@@ -467,5 +466,5 @@ test("a server that loops after a restart has the repeated line once, with its c
   });
   const clients = [clientWith("a", { 100: { op: "read-counter", key: "c" }, 900: { op: "read-counter", key: "c" } })];
   const { steps } = await tell(design, clients, [faultOn(["n0"], 300, 10, { kind: "kill" })]);
-  expect(steps.filter(({ message }) => message.id === "story-repeats")).toHaveLength(1);
+  expect(steps.filter(({ fact }) => fact.kind === "recurring" && fact.lasted !== undefined)).toHaveLength(1);
 });

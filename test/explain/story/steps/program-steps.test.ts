@@ -12,6 +12,7 @@ import { completeTopology, type Design } from "../../../../topologies/definition
 import { CLIENT_PORT } from "../../../../topologies/serving/protocol.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { planOf, textOf, traceRun } from "../told.ts";
+import { word } from "../../../../explain/story/words/word.ts";
 
 const steps = [
   { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
@@ -29,7 +30,6 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
   );
   const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };
   const story = await tellFinding(compiled, run.finding, undefined, true);
-  expect(story.omitted).toEqual([]);
   return textOf(story);
 }
 
@@ -118,6 +118,6 @@ test("after a redirect, a story names the node that answered, and quotes its log
 
 test("a power loss of several nodes is told as that of each", () => {
   const [record] = traceOf([["a", "host-lost-power", {}]]) as unknown as ToldRun["trace"]["records"];
-  expect(eventAt(record).params).toMatchObject({ host: "a", event: "event-host-lost-power" });
-  expect(eventAt(record, ["a", "b"]).params).toMatchObject({ host: "a, b", event: "event-hosts-lost-power" });
+  expect(word(eventAt(record)).params).toMatchObject({ host: "a", event: "event-host-lost-power" });
+  expect(word(eventAt(record, ["a", "b"])).params).toMatchObject({ host: "a, b", event: "event-hosts-lost-power" });
 });
