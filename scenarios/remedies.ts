@@ -48,7 +48,6 @@ const OLD_FILES = [
   "old-epoch",
   "stale-version",
   "unflushed-read",
-  "flushed-later",
   "cached-log",
   "unwritten-log",
   "unproven-log",

@@ -221,6 +221,10 @@ function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undefined): 
   if (hazard !== "manifest" && hazard !== "compaction") return story;
   const kind = story.harm?.harm === "stale-reads" && story.cause?.isShownEarly !== true ? story.cause?.kind : undefined;
   const lags = kind === "read-without" || kind === "read-unapplied";
-  if (!(lags || story.safe) || run.machines.disks.length > 0) return story;
+  const { nodes } = run.machines;
+  // A sync is traced on the machine that has the disk, so a manifest on a shared disk counts for no node.
+  const syncs = run.trace.records.filter((each) => is(each, "file-synced") && each.data.path.includes("MANIFEST"));
+  const haveOwn = nodes.length > 1 && nodes.every((node) => syncs.some(({ host }) => host === node));
+  if (!(lags || story.safe) || !haveOwn) return story;
   return { ...story, facts: [{ kind: "own-files", hazard }, ...(story.facts ?? [])] };
 }

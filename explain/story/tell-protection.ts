@@ -1,20 +1,22 @@
+/** Tells how a design has protected its data from a hazard, and names a failed read after the hazard behind it. */
+import { isFromCache } from "../facts/events.ts";
 import { lineagesOf } from "../facts/lineage.ts";
-import { storyMessage } from "./clues.ts";
 import { compose } from "./compose.ts";
 import { addCopies } from "./protection/acknowledgement.ts";
 import { followProtection, type ProtectionScope } from "./protection/follow-protection.ts";
-import { MAX_STEPS, type Story } from "./story.ts";
+import { findCompaction } from "./steps/compaction-steps.ts";
+import { decisiveStep, MAX_STEPS, type Story } from "./story.ts";
 import type { ToldRun } from "./told-run.ts";
+import { OLD_MANIFEST_TITLE, titleOfSafeguard } from "./words/protection.ts";
+import { word } from "./words/word.ts";
 
 /** Tells how the design protected the data of a run; undefined if the trace shows no danger to it. */
 export async function tellProtection(base: ToldRun, scope: ProtectionScope = {}): Promise<Story | undefined> {
   const run = { ...base, lineageOf: lineagesOf(base) };
-  // TEMPORARY: the first trail, and its first title, used to be chosen by their proofs (see tell.ts on main).
-  for await (const found of followProtection(run, scope)) {
-    const story = compose(run, await addCopies(run, found), MAX_STEPS);
-    return { ...story, safe: true, title: storyMessage(`title-${found.titles[0]}`) };
-  }
-  return undefined;
+  const found = await followProtection(run, scope);
+  if (found === undefined) return undefined;
+  const story = compose(run, await addCopies(run, found), MAX_STEPS);
+  return { ...story, safe: true, title: word(titleOfSafeguard(found.why)) };
 }
 
 /**
@@ -22,5 +24,14 @@ export async function tellProtection(base: ToldRun, scope: ProtectionScope = {})
  * has hidden the compaction, the run shows the timeline of its second problem.
  */
 export function nameOldManifest(run: ToldRun, story: Story): Story {
-  return story; // TEMPORARY: see story-of-run.ts on main, and the proof of "story-manifest-cached".
+  const { why, facts = [] } = story;
+  const at = run.trace.records[decisiveStep(story)?.record ?? -1];
+  if (why.kind !== "file-gone" || why.how !== "table-vanished" || at === undefined) return story;
+  const { host, file } = why;
+  const cached = run.trace.records
+    .slice(findCompaction(run, file, at)?.installed.index ?? at.index, at.index)
+    .findLast((each) => each.host === host && isFromCache(each) && each.data.path?.includes("MANIFEST"));
+  if (cached === undefined) return story;
+  const fact = { kind: "manifest-cached", host, file, evidence: [cached.index] } as const;
+  return { ...story, title: word(OLD_MANIFEST_TITLE), claim: "SD-26", facts: [fact, ...facts] };
 }

@@ -20,6 +20,7 @@ import { describeStruckProgram, focusFaults, neededFaults, type StoryFaults } fr
 import { listChangeSteps } from "./statements/application-steps.ts";
 import { sqlErrorClues } from "./statements/failed-statement.ts";
 import { focusOnRace, labelSteps, omitReplies, tellStatements } from "./statements/tell-statements.ts";
+import { missingTableClues, rewrittenChangeClues } from "./steps/compaction-steps.ts";
 import { cluesBehind, storeClues } from "./steps/follow-stores.ts";
 import { roleClues, operatorClues } from "./steps/follow-roles.ts";
 import { programClues } from "./steps/program-steps.ts";
@@ -154,6 +155,7 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
   const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
   const first = [
     ...own,
+    ...listCompactions(inquiry, own),
     ...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL),
     ...listProgramActs(inquiry, isRace),
   ];
@@ -166,6 +168,12 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
     run.isCompiled && !isRace && marked !== undefined ? programClues(run, finding, marked, inquiry.write) : [];
   const ofProgram = logged.filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
   return [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind];
+}
+
+/** Returns the compactions that took a table away, and one that rewrote a change whose absence nothing else explains. */
+function listCompactions({ run, trail, at, write, isMissed }: Inquiry, own: readonly Clue[]): Clue[] {
+  const isOpen = isMissed && (trail.why === undefined || trail.cause?.kind === "read-unexplained");
+  return [...missingTableClues(run, own), ...(isOpen && write && at ? rewrittenChangeClues(run, write, at) : [])];
 }
 
 function listRoles(

@@ -67,7 +67,7 @@ function nameFinding(finding: Finding, judged: JudgedHarm | undefined, isBroken:
 
 /** Tells what a scenario is about, in a run that breaks no promise. */
 export function tellIllustration(run: ToldRun, shown: Shown): Story {
-  const story = compose(run, { ...trailOf(shown, false), seen: reportedBy(shown) });
+  const story = compose(run, { ...trailOf(shown), seen: reportedBy(shown) });
   return { ...story, claim: shown.claim, title: ILLUSTRATION_TITLE };
 }
 

@@ -1,8 +1,10 @@
+/** Finds the tables that a compaction replaced while a reader used them, and that outlived its read. */
 import { tableName } from "../../../engine/base/file-names.ts";
 import { traceOfRead } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { clueAt, endOf, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, endOf, Weight, type Clue } from "../clues.ts";
 import { dropsTable, recordsIn, tablesIn, is, type StoryRecord } from "../../facts/events.ts";
+import { protecting } from "./kept-write.ts";
 import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./requests.ts";
 import { endOfLease, isGrantTo, isLeaseHeld, leasedTables } from "../../facts/table-leases.ts";
 
@@ -33,37 +35,28 @@ export function keptTable(run: SafeRun, isWanted: ReadFilter): Protection | unde
     );
     const read = readBehind(run, used);
     if ((deleted?.index ?? Infinity) < index || read === undefined || !isWanted(read, used)) continue;
-    const params = { host, file, deleter: replaced.host, version: data.version };
-    const acknowledged = writeBehind(run, read);
-    return {
-      titles: ["kept-table"],
-      clues: [
-        ...clueAt(acknowledged && endOf(run, acknowledged), Weight.ESSENTIAL),
-        ...clueAt(listing === used ? undefined : listing, Weight.IMPORTANT),
-        ...clueAt(replaced, Weight.ESSENTIAL, storyMessage("table-replaced", params)),
-        { record: used, weight: Weight.ESSENTIAL, protects: true },
-        ...clueAt(endOf(run, read), Weight.ESSENTIAL),
-        ...clueAt(deleted, Weight.ESSENTIAL),
-      ],
-      why: storyMessage(deleted === undefined ? "kept-table-to-end" : "kept-table", params),
-      keys: read.key === undefined ? [] : [read.key],
-      acknowledged,
-      read,
-    };
+    return describeRead(run, read, { kind: "table-kept", by: "read", host, file, deleter: replaced.host }, [
+      ...clueAt(listing === used ? undefined : listing, Weight.IMPORTANT),
+      ...clueAt(replaced, Weight.ESSENTIAL, { kind: "table-changed", how: "replaced", host: replaced.host, file }),
+      protecting(used),
+      ...clueAt(deleted, Weight.ESSENTIAL),
+    ]);
   }
   return undefined;
 }
 
-/** Finds the write whose value a read has returned, if it was acknowledged by then. */
-export function writeBehind({ operations }: SafeRun, read: RecordedOperation): RecordedOperation | undefined {
-  return operations.find(
+/** Puts some steps between a read and the write whose value it has returned, if that was acknowledged by then. */
+function describeRead(run: SafeRun, read: RecordedOperation, why: Protection["why"], steps: readonly Clue[]): Protection {
+  const acknowledged = run.operations.find(
     ({ op, key, input, completed }) =>
       op === "write" && key === read.key && input === read.value && completed <= read.completed,
   );
+  const ends = [acknowledged, read].flatMap((each) => clueAt(each && endOf(run, each), Weight.ESSENTIAL));
+  return { clues: [...ends, ...steps], why, keys: read.key === undefined ? [] : [read.key], acknowledged };
 }
 
 /** Finds a client's successful read that a record has led to. */
-export function readBehind({ operations, trace }: SafeRun, used: StoryRecord): RecordedOperation | undefined {
+function readBehind({ operations, trace }: SafeRun, used: StoryRecord): RecordedOperation | undefined {
   const open = operations.filter(
     ({ readOnly, outcome, node, invoked, completed }) =>
       readOnly && outcome === "ok" && node === used.host && invoked <= used.time && used.time <= completed,
@@ -158,28 +151,18 @@ function rateClarity({ granted, served, replaced, kept, isOpened }: LeasedRead):
 
 function describeLease(run: SafeRun, found: LeasedRead, read: RecordedOperation, of: "table" | "manifest"): Protection {
   const { file, loaded, granted, held, served, replaced, renewed, kept, deleted } = found;
-  const params = { host: served.host, deleter: replaced.host, file };
-  const records = { leaseRecord: held.index, replaceRecord: replaced.index, serveRecord: served.index };
-  const acknowledged = writeBehind(run, read);
+  const [{ host }, { host: deleter }] = [served, replaced];
   const steps: Clue[] = [
-    ...clueAt(granted, Weight.ESSENTIAL, storyMessage("lease-granted", params)),
-    ...clueAt(replaced, Weight.ESSENTIAL, storyMessage(kept ? "table-replaced" : "table-stays", params)),
+    ...clueAt(granted, Weight.ESSENTIAL, { kind: "table-leased", host: deleter, file, holder: host }),
+    ...clueAt(replaced, Weight.ESSENTIAL, { kind: "table-changed", how: kept ? "replaced" : "stays", host: deleter, file }),
     ...clueAt(kept, Weight.ESSENTIAL),
   ];
   // The file is saved in the last of these steps, when it has both been replaced and been leased.
   const saving = Math.max(...steps.map(({ record }) => record.index));
-  return {
-    titles: [of === "table" ? "kept-leased" : "kept-old-manifest"],
-    clues: [
-      ...clueAt(acknowledged && endOf(run, acknowledged), Weight.ESSENTIAL),
-      ...clueAt(loaded, Weight.ESSENTIAL),
-      ...clueAt(of === "manifest" ? renewed : undefined, Weight.ESSENTIAL),
-      ...steps.map((clue) => ({ ...clue, protects: clue.record.index === saving })),
-      ...clueAt(endOf(run, read), Weight.ESSENTIAL),
-      ...clueAt(deleted, Weight.ESSENTIAL),
-    ],
-    why: storyMessage(replaced.index < served.index ? "kept-leased-read" : "kept-leased", { ...params, ...records }),
-    keys: read.key === undefined ? [] : [read.key],
-    acknowledged,
-  };
+  const why = { kind: "table-kept", by: "lease", host, deleter, file, evidence: [held.index, served.index] } as const;
+  return describeRead(run, read, of === "manifest" ? { ...why, isOfOldManifest: true } : why, [
+    ...[loaded, of === "manifest" ? renewed : undefined].flatMap((each) => clueAt(each, Weight.ESSENTIAL)),
+    ...steps.map((clue) => ({ ...clue, protects: clue.record.index === saving })),
+    ...clueAt(deleted, Weight.ESSENTIAL),
+  ]);
 }

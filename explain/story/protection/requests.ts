@@ -2,12 +2,12 @@ import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { stillLeads, takeoversIn } from "../../facts/leaders.ts";
-import type { Message } from "../../../host/text/message.ts";
-import type { IdAfter } from "../../../messages/english.ts";
 import type { Trail } from "../clues.ts";
 import type { Lineage } from "../../facts/lineage.ts";
 import type { QualifiedKey } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { Fact } from "../fact.ts";
+import type { Safeguard } from "./facts.ts";
 
 /** Judging a request looks back through the trace, and a load sends many thousands for the same few keys. */
 const MAX_REQUESTS = 500;
@@ -73,15 +73,9 @@ export function* findOvertakenWrites(run: SafeRun, isStruck: RequestFilter): Gen
 
 /** A moment at which data was at risk, and what the design did about it. One of its clues has `protects`. */
 export interface Protection extends Trail {
-  /** The names of the titles that may fit, the most exact first. */
-  readonly titles: readonly IdAfter<"story-title-">[];
-  readonly why: Message;
+  readonly why: Safeguard & Fact;
   /** The write that was at risk. The record of its copies supplies the steps that lead to its acknowledgement. */
   readonly acknowledged?: RecordedOperation | undefined;
-  /** The read which shows that no harm was done. */
-  readonly read?: RecordedOperation;
-  /** If the acknowledging node failed, the node whose copy outlived the failure. */
-  readonly keeper?: string;
 }
 
 /** A safe run, and the lineages of its keys, which all searches share. */

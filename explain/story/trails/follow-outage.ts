@@ -1,8 +1,10 @@
+/** Follows the findings about the loss of one machine, and those that only the calls of a workload show. */
+import { clueAt, endOf, reportedBy, toChange, Weight, type Clue, type Trail } from "../clues.ts";
 import type { Finding } from "../../../runs/scenario.ts";
-import { because, clueAt, endOf, Weight, type Clue, type Trail } from "../clues.ts";
-import { is, recordsIn } from "../../facts/events.ts";
-import { takeoversIn } from "../../facts/leaders.ts";
-import { prove } from "../legacy.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { writtenBy } from "../../facts/observations.ts";
+import type { NoFailover } from "../protection/facts.ts";
+import { isLeading, takeoversIn } from "../../facts/leaders.ts";
 import { withoutServices } from "../../facts/traffic.ts";
 import type { ToldRun } from "../told-run.ts";
 import { isNamedAnomaly } from "../../../runs/judge/naming/anomaly-name.ts";
@@ -13,56 +15,60 @@ import { followStandby } from "../statements/application-steps.ts";
 
 /**
  * Explains why nobody could write a key while one machine was out: there was no other node, no other node took over, or
- * the writes did not go to the node that took over. Returns undefined if the run proves none of these.
+ * the writes did not go to the node that took over. Returns undefined if the run shows none of these.
  */
 export async function followOutage(run: ToldRun, finding: Finding): Promise<Trail | undefined> {
   const write = run.operations[finding.operation ?? -1];
   const end = write && endOf(run, write);
-  if (finding.message.id !== "finding-offline" || write?.key === undefined || end === undefined) return undefined;
+  const { other: host, age } = finding.message.params;
+  const isOffline = finding.kind === "no-recovery" && typeof host === "string" && typeof age === "number";
+  if (!isOffline || write?.key === undefined || end === undefined) return undefined;
   const { key, op, invoked } = write;
-  const [host, age] = [String(finding.message.params["other"]), Number(finding.message.params["age"])];
   const past = recordsIn(run, 0, end.time);
   const group = past.findLast(({ data }) => data.aboutKey === key && data.aboutGroup !== undefined)?.data.aboutGroup;
   const takeover = takeoversIn(past, group).at(-1);
   const attempt = past.findLast(({ time, data }) => time >= invoked && data.from === end.host && data.to === host);
-  const clues: Clue[] = [
-    { record: end, host, weight: Weight.ESSENTIAL, wrong: true, message: finding.message },
-    ...clueAt(end, Weight.ESSENTIAL),
-    ...clueAt(attempt, Weight.ESSENTIAL),
-  ];
-  if (withoutServices(run.machines.nodes).join() === host)
-    return { clues, keys: [key], ...because("only-node", { host, key }) };
-  const hasSuccessor = takeover !== undefined && takeover.host !== host;
-  const { why, cause } = hasSuccessor
-    ? because("successor-unused", {
-        host,
-        key,
-        op,
-        client: end.host,
-        successor: takeover.host,
-        takeoverRecord: takeover.index,
-        attemptRecord: attempt?.index ?? -1,
-      })
-    : because("no-successor", { host, age });
-  const fields = hasSuccessor ? [] : await run.fieldsUntil(end.event, "roles");
-  if (prove({ ...run, fields, reported: undefined }, why, end) === undefined) return undefined;
-  return {
-    clues: [...clues, ...clueAt(hasSuccessor ? takeover : undefined, Weight.ESSENTIAL)],
+  const wrong: Clue = { record: end, host, weight: Weight.ESSENTIAL, wrong: true, fact: reportedBy(finding) };
+  const tell = (why: NoFailover, shown?: StoryRecord): Trail => ({
+    clues: [wrong, ...[end, attempt, shown].flatMap((record) => clueAt(record, Weight.ESSENTIAL))],
     keys: [key],
     why,
-    cause,
-  };
+    cause: { kind: why.how },
+  });
+  const about = { kind: "no-failover", host, key } as const;
+  if (withoutServices(run.machines.nodes).join() === host) return tell({ ...about, how: "only-node" });
+  if (takeover === undefined || takeover.host === host)
+    return (await hasLedAlone(run, host, end.time - age, end)) ? tell({ ...about, how: "no-successor", age }) : undefined;
+  const requests = past.filter((each) => is(each, "message-delivered") && each.data.aboutType === op && each.data.aboutKey === key);
+  const isAsked = requests.some((each) => each.index > takeover.index && each.host === takeover.host && each.data.from === end.host);
+  // That no request arrived can be said only if the trace names such requests at all.
+  if (requests.length === 0 || isAsked || (attempt?.index ?? 0) < takeover.index) return undefined;
+  return tell({ ...about, how: "successor-unused", successor: takeover.host, client: end.host, op }, takeover);
+}
+
+/** Whether a node led at a time, and no other one reported that it led from then until a record. */
+async function hasLedAlone(run: ToldRun, leader: string, since: number, end: StoryRecord): Promise<boolean> {
+  const roles = await run.fieldsUntil(end.event, "roles");
+  return run.machines.nodes.every((host) => {
+    const own = roles.filter((each) => each.host === host);
+    const led = isLeading(own.findLast(({ time }) => time < since)?.after);
+    return host === leader ? led : !led && !own.some(({ time, after }) => time >= since && isLeading(after));
+  });
 }
 
 /** Gives the trail of a lost write another cause if the only disk of the cluster was wiped after that write. */
 export function withOnlyDisk(run: ToldRun, finding: Finding, trail: Trail): Trail {
   const write = run.operations[finding.related?.[0] ?? -1];
   const wipe = write && recordsIn(run, write.completed, finding.time).find((record) => is(record, "disk-wiped"));
-  if (wipe === undefined) return trail;
-  // The picture finds the lost write by the parameters of the former cause.
-  const { why, cause } = because("only-disk", { ...trail.why?.params, host: wipe.host, wipeRecord: wipe.index });
-  if (prove({ ...run, fields: [], reported: undefined }, why, wipe) === undefined) return trail;
-  return { ...trail, why, cause };
+  const { nodes, disks } = run.machines;
+  if (write === undefined || wipe?.host !== (disks.length > 0 ? disks : nodes).join()) return trail;
+  const syncs = recordsIn(run, 0, wipe.time).filter((each) => is(each, "file-synced", "range-synced"));
+  if (syncs.length === 0 || syncs.some(({ host }) => host !== wipe.host)) return trail;
+  const lost = trail.missed?.change ?? write;
+  const value = writtenBy(lost);
+  const change = value === undefined ? undefined : toChange({ key: lost.key ?? "", value });
+  const why = { kind: "why-only-disk", host: wipe.host, change, evidence: [wipe.index] } as const;
+  return { ...trail, why, cause: { kind: "only-disk" } };
 }
 
 /**
