@@ -106,7 +106,7 @@ export class StoryFilm extends Film {
     if (this.keys.length === 0 && operations.length === 0) return scene;
     // The record of copies is valid only for the story's own run. A film of another run has no steps.
     const record = steps.length > 0 ? this.focus.story.copies : undefined;
-    const isAboutDurability = this.focus.story.safe && this.focus.story.why.id !== "story-held-back-read";
+    const isAboutDurability = this.focus.story.safe && this.focus.story.why.kind !== "read-held-back";
     const isAboutLoss = this.focus.story.harm?.harm === "lost-writes";
     const tables = [...this.tables.values()].flat();
     const { groups } = this;

@@ -3,15 +3,17 @@
 import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { tablesIn as splitTables } from "../facts/events.ts";
+import { listParts } from "../story/fact.ts";
 import type { StoryStep } from "../story/story.ts";
 
 /** Returns the numbers of the tables that a step names. Compactions and manifests list them as bare numbers. */
-export function tablesIn({ message }: StoryStep): number[] {
-  const isList = (name: string): boolean =>
-    name.endsWith("inputs") || (name === "event.files" && message.params["event"] === "event-manifest-read");
-  return Object.entries(message.params)
-    .flatMap(([name, value]) => String(value).match(isList(name) ? /\d+/g : /\d+(?=\.sst)/g) ?? [])
-    .map(Number);
+export function tablesIn({ fact }: StoryStep): number[] {
+  return listParts(fact).flatMap((part) => {
+    const data = "data" in part ? part.data : undefined;
+    const listed = splitTables(data?.kind === "manifest-read" ? data.files : data?.inputs);
+    const files = ["file" in part ? part.file : data?.file, data?.path, data?.aboutFile];
+    return [...listed, ...files.flatMap((file) => /\d+(?=\.sst)/.exec(String(file)) ?? [])].map(Number);
+  });
 }
 
 /**

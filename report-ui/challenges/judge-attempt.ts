@@ -3,6 +3,7 @@ import type { Drain } from "../../host/drain.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import { storyOfRun, toldRunOf } from "../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../explain/story/tell-protection.ts";
+import type { Fact as StoryFact } from "../../explain/story/fact.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { runPlan, topologyOf } from "../../scenarios/definition/run-plan.ts";
@@ -13,12 +14,12 @@ import { WINNING_HARM, type ChallengeId } from "./challenge.ts";
 import { LeaderWatch, overlapsOf } from "./leader-watch.ts";
 import { excessFacts, harmFact, missFacts, overlapFacts, type Fact } from "./run-facts.ts";
 
-/** For each challenge, matches the title ids of the stories that explain how a design prevented the harm. */
-const PROTECTIONS: Readonly<Record<ChallengeId, RegExp>> = {
-  "lose-write": /write-held-back/,
-  "stale-read": /(read|deposed)-held-back/,
-  "two-leaders": /(write|deposed)-held-back/,
-  "failed-read": /kept-table/,
+/** For each challenge, says whether what has protected the data of a run has prevented the challenge's harm. */
+const PROTECTIONS: Readonly<Record<ChallengeId, (why: StoryFact) => boolean>> = {
+  "lose-write": ({ kind }) => kind === "write-held-back",
+  "stale-read": ({ kind }) => kind === "read-held-back",
+  "two-leaders": (why) => why.kind === "write-held-back" || (why.kind === "read-held-back" && why.isDeposed),
+  "failed-read": (why) => why.kind === "table-kept" && why.by === "read",
 };
 
 interface WatchedRun {
@@ -63,7 +64,7 @@ export async function judgeAttempt(attempt: Attempt, drain: Drain): Promise<Ruli
   // the protection to explain.
   const story = report.data.harms.length === 0 ? await tellProtection(toldRunOf(traced, { drain })) : undefined;
   const protection =
-    story !== undefined && PROTECTIONS[challenge].test(story.title.id) && story.steps.every(({ time }) => time < end)
+    story !== undefined && PROTECTIONS[challenge](story.why) && story.steps.every(({ time }) => time < end)
       ? [{ message: word(story.why), time: story.steps.at(-1)?.time }]
       : [];
   return ruling(false, [...missFacts(challenge, report, tenures, start), ...protection]);

@@ -1,14 +1,16 @@
-import { plainMessage } from "../../explain/story/words/plain-names.ts";
-import { isMessageId } from "../../messages/english.ts";
-import { nestedIn, render, type Language } from "../../messages/render.ts";
-import { shownValues } from "../../messages/shown-values.ts";
+import { wordShare } from "../../explain/story/words/protection.ts";
+import { word } from "../../explain/story/words/word.ts";
+import { messageOf } from "../../explain/wording/record-message.ts";
+import type { MessageId } from "../../messages/english.ts";
+import { render, type Language } from "../../messages/render.ts";
+import { listParts, type Fact, type FactOf } from "../../explain/story/fact.ts";
 import type { StoryRecord } from "../../explain/facts/events.ts";
 import { isTakeover, listEpochs } from "../../explain/facts/leaders.ts";
 import type { NodeScene } from "../../explain/picture/scene.ts";
 import type { StoryFilm } from "../../explain/picture/story-film.ts";
 import { tablesIn } from "../../explain/picture/story-tables.ts";
 import { endOf, isWrite, resultOf } from "../../explain/picture/write-index.ts";
-import { lifelinesAt } from "../../explain/story/copies/record-write.ts";
+import { phrase } from "../../explain/story/words/phrase.ts";
 import { decisiveStep, type Story, type StoryStep } from "../../explain/story/story.ts";
 import type { Mark } from "../picture/marks.ts";
 import { Words } from "../picture/words.ts";
@@ -20,7 +22,7 @@ import { Words } from "../picture/words.ts";
 export function wordsOf({ focus: { story, write, result }, index }: StoryFilm, language: Language): Words {
   const { names = [], steps, epochs } = story;
   // A number is plain enough, and a value that the steps show must keep its name.
-  const shown = new Set(steps.flatMap(({ message }) => shownValues(message).map(([, text]) => text)));
+  const shown = new Set(steps.flatMap(({ fact }) => listParts(fact)).flatMap(listValues));
   const values = index.operations.filter(isWrite).flatMap((each) => {
     const real = resultOf(each) ?? "";
     if (!/\D/.test(real) || shown.has(real) || names.some((name) => name.real === real)) return [];
@@ -29,6 +31,11 @@ export function wordsOf({ focus: { story, write, result }, index }: StoryFilm, l
   });
   // The film may show another run of the story's plan, with other epochs.
   return new Words(language, names, { values: new Map(values), epochs: epochs && listEpochs(index.run.records) });
+}
+
+/** Returns the values that a fact states, or that its event has. */
+function listValues(fact: Fact): unknown[] {
+  return "data" in fact ? [fact.data?.value] : Object.values(fact);
 }
 
 /**
@@ -49,29 +56,51 @@ export function openingStep(film: StoryFilm): StoryStep | undefined {
   );
 }
 
+function hasCachedManifest({ facts = [] }: Story): boolean {
+  return facts.some(({ kind }) => kind === "manifest-cached");
+}
+
 /** Whether a step is the moment that the title names, in a story whose marked step may be another. */
 function showsTitle({ focus: { story }, index }: StoryFilm, { record }: StoryStep): boolean {
   const shown = index.run.records[record] as StoryRecord | undefined;
-  if (story.title.id === "story-title-old-manifest") return shown?.data.kind === "stale-attributes";
-  return story.title.id === "story-title-kept-taken-over" && shown !== undefined && isTakeover(shown);
+  if (hasCachedManifest(story)) return shown?.data.kind === "stale-attributes";
+  return story.why.kind === "kept" && story.why.how === "taken-over" && shown !== undefined && isTakeover(shown);
+}
+
+/** Some titles have a short form, so that the first picture shows the same hazard as the title. */
+function shortenTitle(story: Story): MessageId | undefined {
+  const { why } = story;
+  if (hasCachedManifest(story)) return "told-old-manifest";
+  if (why.kind === "table-kept" && why.isOfOldManifest) return "told-kept-old-manifest";
+  const isShort =
+    why.kind === "kept" && (why.how === "new-manifest" || why.how === "copied" || why.how === "taken-over");
+  return isShort ? `told-kept-${why.how}` : undefined;
 }
 
 /** Whether the disk removes the file on which a read fails. At the failure, it no longer shows why the file is gone. */
-function removesNeededFile({ focus: { story }, index }: StoryFilm, { record }: StoryStep): boolean {
+function removesNeededFile(
+  {
+    focus: {
+      story: { why, harm },
+    },
+    index,
+  }: StoryFilm,
+  { record }: StoryStep,
+): boolean {
   const data = index.run.records[record]?.data;
-  const isOfFailedRead = story.harm?.harm === "failed-reads" && data?.kind === "file-unlinked";
-  return isOfFailedRead && String(data["path"]).endsWith(`/${String(story.why.params["file"])}`);
+  const isOfFailedRead = harm?.harm === "failed-reads" && data?.kind === "file-unlinked";
+  return isOfFailedRead && why.kind === "file-gone" && String(data["path"]).endsWith(`/${why.file}`);
 }
 
 /** Whether a story tells of a file that a lease has kept. */
 export function isAboutLease({ why }: Story): boolean {
-  return why.id === "story-kept-leased" || why.id === "story-kept-leased-read";
+  return why.kind === "table-kept" && why.by === "lease";
 }
 
 /** Points at the leased file on the disk, and at the replica's use of it. */
 function markLease(film: StoryFilm, step: StoryStep, words: Words, onReplica: string | undefined): Mark[] {
-  const { host, file } = film.focus.story.why.params;
-  const caption = words.say("told-leased", { host: String(host) });
+  const { host, file } = film.focus.story.why as FactOf<"table-kept">;
+  const caption = words.say("told-leased", { host });
   const onDisk = film
     .at(step.record)
     .disks.flatMap((disk) =>
@@ -79,24 +108,24 @@ function markLease(film: StoryFilm, step: StoryStep, words: Words, onReplica: st
     );
   return [
     ...onDisk.map((on): Mark => ({ on, tone: "good", caption })),
-    { on: { host: String(host), table: Number.parseInt(String(file), 10) }, tone: "good", caption: onReplica },
+    { on: { host, table: Number.parseInt(file, 10) }, tone: "good", caption: onReplica },
   ];
 }
 
-function isReadArrival({ message }: StoryStep): boolean {
-  return message.id === "story-copies-read-arrives";
+function isReadArrival({ fact }: StoryStep): boolean {
+  return fact.kind === "read-arrives";
 }
 
 /** Whether a node that is behind gets a read, which it answers once it has caught up. By then, no lag is left to see. */
-function beginsWaitOfRead({ why }: Story, { message }: StoryStep): boolean {
-  return message.id === "story-while-old" && why.params["result"] === "story-held-back-waited";
+function beginsWaitOfRead({ why }: Story, { fact }: StoryStep): boolean {
+  return fact.kind === "while-old" && why.kind === "read-held-back" && why.how === "waited";
 }
 
-function leaderWithoutWrite(film: StoryFilm, { record, hosts, message }: StoryStep): NodeScene | undefined {
+function leaderWithoutWrite(film: StoryFilm, { record, hosts, fact }: StoryStep): NodeScene | undefined {
   const { story, write } = film.focus;
   if (story.harm?.harm !== "lost-writes" || write === undefined || record <= endOf(write)) return undefined;
   if (story.copies !== undefined)
-    return message.id === "story-without" ? film.at(record).nodes.find(({ host }) => host === hosts[0]) : undefined;
+    return fact.kind === "without" ? film.at(record).nodes.find(({ host }) => host === hosts[0]) : undefined;
   return film.at(record).nodes.find(({ host, role, copies = [] }) => {
     const own = copies
       .filter((copy) => "pair" in copy)
@@ -111,20 +140,26 @@ function leaderWithoutWrite(film: StoryFilm, { record, hosts, message }: StorySt
 }
 
 /** Points at the node that acknowledges the write, and at each other node that has synced it by then. */
-function markSyncedCopies(story: Story, step: StoryStep, words: Words): Mark[] {
-  const [host = ""] = step.hosts;
-  const tone = step.protects ? "good" : "look";
-  const others = lifelinesAt(story, step).filter((each) => each.copy === "synced" && each.host !== host);
-  return [
-    { on: { host }, tone, caption: words.say("story-copies-mark-synced", step.message.params) },
-    ...others.map((each): Mark => ({ on: { host: each.host }, tone })),
-  ];
+function markSyncedCopies({ protects }: StoryStep, fact: FactOf<"acknowledged">, words: Words): Mark[] {
+  const { host, holders } = fact;
+  const tone = protects ? "good" : "look";
+  const caption = render(word(phrase("copies-mark-synced", { share: wordShare(fact) })), words.language);
+  const others = holders.filter((each) => each !== host).map((each): Mark => ({ on: { host: each }, tone }));
+  return [{ on: { host }, tone, caption }, ...others];
 }
 
 /** A decision, or an answer from a cache, changes no box. Without a caption, its picture would equal the last one. */
-function describeUnseen(story: Story, { message }: StoryStep, kind: string, words: Words): string | undefined {
-  const isUnseen = (kind === "decided" || kind.startsWith("stale-")) && message.id.startsWith("story-event");
-  return isUnseen ? render(nestedIn(plainMessage(story, message).params, "event"), words.language) : undefined;
+function describeUnseen(story: Story, { fact }: StoryStep, words: Words): string | undefined {
+  const isUnseen = fact.kind === "event" && (fact.data.kind === "decided" || fact.data.kind.startsWith("stale-"));
+  return isUnseen ? render(word(messageOf(fact.data), story), words.language) : undefined;
+}
+
+/** Some causes have a short form, which points at the machine that they are about. */
+function markCause({ why }: Story, words: Words): Mark | undefined {
+  if (why.kind !== "no-failover" && why.kind !== "why-only-disk") return undefined;
+  const named = "client" in why ? { client: words.name("client", why.client), successor: why.successor } : {};
+  const caption = words.say(`told-cause-${why.kind === "no-failover" ? why.how : "only-disk"}`, named);
+  return { on: { host: why.host }, tone: "wrong", caption };
 }
 
 /** Points at what a step is about, and says what is wrong there. */
@@ -139,17 +174,19 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
   const host = step.hosts.find((each) => drawn.includes(each));
   if (host === undefined) return [];
   const tone = step.wrong ? "wrong" : step.protects ? "good" : "look";
-  if (step.message.id === "story-copies-acknowledges") return markSyncedCopies(story, step, words);
-  if (step.message.id === "story-copies-client-waits")
-    return [{ on: { host }, tone, caption: words.say("story-copies-mark-waits", story.why.params) }];
-  // Some titles have a short form, so that the first picture shows the same hazard as the title.
-  const title = `told-${story.title.id}`;
-  const short = isMessageId(title) && step === openingStep(film) ? words.say(title) : undefined;
+  const [{ fact }, { why }] = [step, story];
+  if (fact.kind === "acknowledged" && !fact.isUploaded) return markSyncedCopies(step, fact, words);
+  if (fact.kind === "client-waits" && why.kind === "write-held-back" && why.reach !== undefined) {
+    const counts = { copies: why.reach.holders.length, nodes: why.reach.nodes };
+    return [{ on: { host }, tone, caption: words.say("story-copies-mark-waits", counts) }];
+  }
+  const title = shortenTitle(story);
+  const short = title !== undefined && step === openingStep(film) ? words.say(title) : undefined;
   if (step.protects && isAboutLease(story)) return markLease(film, step, words, short);
   if (short !== undefined) return [{ on: { host }, tone: story.safe ? "good" : "wrong", caption: short }];
-  if (removesNeededFile(film, step))
+  if (why.kind === "file-gone" && removesNeededFile(film, step))
     return [
-      { on: { host, file: String(path) }, tone: "wrong", caption: words.say("told-still-needed", story.why.params) },
+      { on: { host, file: String(path) }, tone: "wrong", caption: words.say("told-still-needed", { host: why.host }) },
     ];
   if (beginsWaitOfRead(story, step))
     return [{ on: { host }, tone: "good", caption: words.say("story-copies-mark-behind") }];
@@ -179,17 +216,13 @@ export function marksOf(film: StoryFilm, step: StoryStep, words: Words): Mark[] 
     if (!hasItAt(step.record) || hasItAt(result.invoked)) return [missed];
     return [missed, { on: { host: result.node ?? "", key: write.key }, tone, caption: words.say("told-too-late") }];
   }
-  // Some causes have a short form, which points at the machine that they are about.
-  const cause = `told-cause-${story.cause?.kind ?? ""}`;
-  if (step.wrong && isMessageId(cause)) {
-    const { params: named } = plainMessage(story, story.why);
-    return [{ on: { host: String(named["host"]) }, tone, caption: words.say(cause, named) }];
-  }
+  const cause = step.wrong ? markCause(story, words) : undefined;
+  if (cause !== undefined) return [cause];
   const caption = step.wrong
-    ? render(plainMessage(story, story.title), words.language)
+    ? render(word(story.title, story), words.language)
     : step.protects
       ? words.say("told-protects")
-      : describeUnseen(story, step, kind, words);
+      : describeUnseen(story, step, words);
   const [table, ...more] = tablesIn(step);
   if (kind === "key-stored") return [{ on: { host, key: String(key) }, tone, caption }];
   if (typeof path === "string") return [{ on: { host, file: path }, tone, caption }];

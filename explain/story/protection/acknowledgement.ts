@@ -45,7 +45,11 @@ function creditCopy(
   const danger = why.how === "taken-over" ? reply : lossOn(promise.host);
   const [upload] = changeClue(run, copies, danger && findUpload(copies, danger.event));
   if (upload !== undefined)
-    return { ...found, clues: [...unmarked, acknowledges, { ...upload, protects: true }], why: { ...why, isUploaded: true } };
+    return {
+      ...found,
+      clues: [...unmarked, acknowledges, { ...upload, protects: true }],
+      why: { ...why, isUploaded: true },
+    };
   if (why.how !== "taken-over") return told;
   const { successor } = why;
   if (promise.holders.includes(successor) && lossOn(successor) === undefined)
@@ -76,7 +80,8 @@ function listSteps(run: SafeRun, { clues }: Protection, copies: CopyRecord, { re
 function sharedCopyClue(run: SafeRun, write: RecordedOperation, { node: host, reply }: Exchange): Clue[] {
   const lineage = run.lineageOf({ space: "register", key: write.key ?? "" });
   const { record: stored, value = "" } = lineage.versionBy(write) ?? {};
-  if (!lineage.isShared || stored?.host !== host || stored.data.synced !== true || stored.index > reply.index) return [];
+  if (!lineage.isShared || stored?.host !== host || stored.data.synced !== true || stored.index > reply.index)
+    return [];
   return clueAt(stored, Weight.ESSENTIAL, { kind: "synced-on-shared-disk", host, key: lineage.place.key, value });
 }
 

@@ -42,9 +42,23 @@ export type Safeguard =
   | Kept
   | Readonly<
       /** A table that `host` still used after a compaction on `deleter` had replaced it. */
-      | { kind: "table-kept"; host: string; deleter: string; file: string; by: "read" | "lease"; isOfOldManifest?: true }
+      | {
+          kind: "table-kept";
+          host: string;
+          deleter: string;
+          file: string;
+          by: "read" | "lease";
+          isOfOldManifest?: true;
+        }
       | { kind: "write-held-back"; host: string; successor: string; change: Change; reach?: Reach }
-      | ({ kind: "read-held-back"; host: string; writer: string; key: string; value: string; isDeposed: boolean } & ReadOutcome)
+      | ({
+          kind: "read-held-back";
+          host: string;
+          writer: string;
+          key: string;
+          value: string;
+          isDeposed: boolean;
+        } & ReadOutcome)
     >;
 
 /** A file that `host` needed `gap` after `deleter` had taken it away. It had loaded `version`, `held` before. */

@@ -61,7 +61,7 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Recei
   const stepDown = meanwhile.find((each) => each.host === host && is(each, "role-changed"));
   // A node that has caught up may answer only once it has all that its leader had committed.
   const confirmed = run.trace.records
-    .slice(index, waited ? reply?.index ?? index : index)
+    .slice(index, waited ? (reply?.index ?? index) : index)
     .findLast((each) => each.host === host && each.data.group === replica.group && each.data.decision === "read-index");
   const outcome: ReadOutcome = waited
     ? { how: "waited", wait: waited.record.time - time, shown: valueOfVersion(lineage, waited.version) }
@@ -84,5 +84,10 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Recei
     acknowledged: change,
   };
   // Rank a deposed leader highest, then a node that waited to catch up. A mere refusal says least about a design.
-  return { found, danger: isDeposed ? 2 : waited ? 1 : 0, isDueToOutage: outage !== undefined, behindFor: time - since };
+  return {
+    found,
+    danger: isDeposed ? 2 : waited ? 1 : 0,
+    isDueToOutage: outage !== undefined,
+    behindFor: time - since,
+  };
 }

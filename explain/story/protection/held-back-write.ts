@@ -10,7 +10,13 @@ import { promotionClue } from "../missed/sampled-steps.ts";
 import { findStoppedMessages } from "../steps/stopped-messages.ts";
 import { changeClue, countCopies, findGain, recordSafeWrite } from "./acknowledgement.ts";
 import { outageClues, protecting } from "./kept-write.ts";
-import { findOvertakenWrites, type OvertakenWrite, type Protection, type RequestFilter, type SafeRun } from "./requests.ts";
+import {
+  findOvertakenWrites,
+  type OvertakenWrite,
+  type Protection,
+  type RequestFilter,
+  type SafeRun,
+} from "./requests.ts";
 
 /** Each write whose copies are recorded costs a further run. */
 const MAX_RECORDED = 3;
@@ -52,7 +58,9 @@ async function explainWait(
   // A leader that has not synced the write may have been waiting only for its own disk.
   if (own?.copy !== "synced" || own.event >= answered || holders.includes(successor)) return undefined;
   const cut = cuts.findLast(({ rank }) => rank < own.record)?.value ?? [];
-  const unreached = copies.nodes.filter((node) => copyAt(copies, node, own.event).isDown || cut.includes(linkName(host, node)));
+  const unreached = copies.nodes.filter(
+    (node) => copyAt(copies, node, own.event).isDown || cut.includes(linkName(host, node)),
+  );
   if (!unreached.includes(successor)) return undefined;
   // A leader that was content with as few copies before did not wait for more. It only failed before it could answer.
   if ((await countEarlierCopies(run, arrival, takeover)) <= holders.length) return undefined;
@@ -63,7 +71,11 @@ async function explainWait(
     ...protecting(clue.record, { kind: "client-waits", event: factOf(clue), client: outcome.host }),
   }));
   // The takeover's own text names the end of the new log, where another entry may have the index of this write.
-  const without = storyMessage("without", { ...change, missed: "story-assignment" }, { event: storyMessage("copies-takes-over", { host: successor }) });
+  const without = storyMessage(
+    "without",
+    { ...change, missed: "story-assignment" },
+    { event: storyMessage("copies-takes-over", { host: successor }) },
+  );
   return {
     clues: [
       ...outageClues(run, unreached, own.time, own.time),
@@ -76,7 +88,13 @@ async function explainWait(
       ...promotionClue(run, takeover),
       stepAt(takeover, Weight.ESSENTIAL, without),
     ],
-    why: { kind: "write-held-back", host, successor, change, reach: { holders, nodes: copies.nodes.length, unreached } },
+    why: {
+      kind: "write-held-back",
+      host,
+      successor,
+      change,
+      reach: { holders, nodes: copies.nodes.length, unreached },
+    },
     keys: [copies.key],
     copies,
   };

@@ -46,7 +46,12 @@ export function keptTable(run: SafeRun, isWanted: ReadFilter): Protection | unde
 }
 
 /** Puts some steps between a read and the write whose value it has returned, if that was acknowledged by then. */
-function describeRead(run: SafeRun, read: RecordedOperation, why: Protection["why"], steps: readonly Clue[]): Protection {
+function describeRead(
+  run: SafeRun,
+  read: RecordedOperation,
+  why: Protection["why"],
+  steps: readonly Clue[],
+): Protection {
   const acknowledged = run.operations.find(
     ({ op, key, input, completed }) =>
       op === "write" && key === read.key && input === read.value && completed <= read.completed,
@@ -154,7 +159,12 @@ function describeLease(run: SafeRun, found: LeasedRead, read: RecordedOperation,
   const [{ host }, { host: deleter }] = [served, replaced];
   const steps: Clue[] = [
     ...clueAt(granted, Weight.ESSENTIAL, { kind: "table-leased", host: deleter, file, holder: host }),
-    ...clueAt(replaced, Weight.ESSENTIAL, { kind: "table-changed", how: kept ? "replaced" : "stays", host: deleter, file }),
+    ...clueAt(replaced, Weight.ESSENTIAL, {
+      kind: "table-changed",
+      how: kept ? "replaced" : "stays",
+      host: deleter,
+      file,
+    }),
     ...clueAt(kept, Weight.ESSENTIAL),
   ];
   // The file is saved in the last of these steps, when it has both been replaced and been leased.

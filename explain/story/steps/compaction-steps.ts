@@ -27,7 +27,9 @@ function findCompactionIn(records: readonly StoryRecord[], file: string): Compac
   const installed = records.findLast((each) => is(each, "version-installed") && dropsTable(each.data, table));
   const started = records.findLast(
     (each) =>
-      is(each, "compaction-started") && each.index < (installed?.index ?? 0) && tablesIn(each.data.inputs).includes(table),
+      is(each, "compaction-started") &&
+      each.index < (installed?.index ?? 0) &&
+      tablesIn(each.data.inputs).includes(table),
   );
   return installed && started && { file, started, installed };
 }

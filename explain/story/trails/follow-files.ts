@@ -82,10 +82,16 @@ function followFailedCall(run: ToldRun, finding: Finding): Trail | undefined {
   const how = deleted === undefined ? "file-dropped" : "file-deleted";
   return {
     clues: [
-      ...clueAt(lastRecord(run, time, [host]), Weight.ESSENTIAL, reportedBy(finding)).map((clue) => ({ ...clue, wrong: true })),
+      ...clueAt(lastRecord(run, time, [host]), Weight.ESSENTIAL, reportedBy(finding)).map((clue) => ({
+        ...clue,
+        wrong: true,
+      })),
       ...[call, gone].flatMap((record) => clueAt(record, Weight.ESSENTIAL)),
       ...clueAt(loaded, Weight.HELPFUL),
-      ...clueAt(past.findLast((each) => unlinks(each, file)), Weight.HELPFUL),
+      ...clueAt(
+        past.findLast((each) => unlinks(each, file)),
+        Weight.HELPFUL,
+      ),
     ],
     why: { kind: "file-gone", how, host: call.host, file, deleter: gone.host, gap: call.time - gone.time },
     cause: { kind: how },
@@ -101,10 +107,17 @@ function explainLocked({ trace }: ToldRun, { host, index, time, data }: StoryRec
   if (data.code !== "DatabaseLockedError") return undefined;
   const past = trace.records.slice(0, index);
   const taken = past.findLast((each) => is(each, "lock-taken"));
-  const last = past.findLast((each) => each.host === taken?.host && is(each, "lock-taken", "lock-lost", "lock-released"));
+  const last = past.findLast(
+    (each) => each.host === taken?.host && is(each, "lock-taken", "lock-lost", "lock-released"),
+  );
   if (taken === undefined || taken !== last || taken.host === host) return undefined;
   const refused = past.findLast((each) => each.host === host && is(each, "flock-failed"));
-  return because("locked", { kind: "why-locked", host, holder: taken.host, held: time - taken.time }, [taken, refused], "SD-10");
+  return because(
+    "locked",
+    { kind: "why-locked", host, holder: taken.host, held: time - taken.time },
+    [taken, refused],
+    "SD-10",
+  );
 }
 
 /** Explains which newer version the reader did not see. */
@@ -118,11 +131,18 @@ function explainStale({ trace }: ToldRun, { message }: Finding, served: StoryRec
 }
 
 /** Explains which node deleted the table, when, and how long the reader had held the version that names it. */
-function explainVanished({ trace }: ToldRun, how: "table-vanished" | "table-stale", failed: StoryRecord): Trail | undefined {
-  const { host, time, data: { file, version } } = failed;
-  if (typeof file !== "string" || typeof version !== "number") return undefined;
+function explainVanished(run: ToldRun, how: "table-vanished" | "table-stale", failed: StoryRecord): Trail | undefined {
+  const {
+    host,
+    time,
+    data: { file, version },
+  } = failed;
+  if (typeof file !== "string" || typeof version !== "number" || !findCompaction(run, file, failed)) return undefined;
+  const { trace } = run;
   const before = trace.records.slice(0, failed.index);
-  const loaded = before.findLast((each) => each.host === host && is(each, "manifest-read") && each.data.version === version);
+  const loaded = before.findLast(
+    (each) => each.host === host && is(each, "manifest-read") && each.data.version === version,
+  );
   // Take the time from the disk's record: the deleting node traces the deletion only after the disk has confirmed it.
   const past = trace.causalPast(failed.event);
   const unlinked = before.findLast((each) => unlinks(each, file) && past.has(each.event));
@@ -139,7 +159,12 @@ function explainVanished({ trace }: ToldRun, how: "table-vanished" | "table-stal
  * log. Or it does, but its machine had cached an older log, the primary's machine had not written the log back, or the
  * log did not show yet that the write is durable.
  */
-function explainUnflushed(run: ToldRun, served: StoryRecord, read: RecordedOperation, write: RecordedOperation): Trail | undefined {
+function explainUnflushed(
+  run: ToldRun,
+  served: StoryRecord,
+  read: RecordedOperation,
+  write: RecordedOperation,
+): Trail | undefined {
   const [{ host, data }, { position }] = [served, write];
   if (data.kind !== "get-served" || position === undefined) return undefined;
   const past = run.trace.records.slice(0, served.index);
@@ -151,12 +176,20 @@ function explainUnflushed(run: ToldRun, served: StoryRecord, read: RecordedOpera
   const about = { kind: "unseen-write", host, change: changeOf(write), age: read.invoked - write.completed } as const;
   // Only a replica that reads the log reports a position.
   if (read.position === undefined)
-    return installed.some((each) => each.data.flushed >= position) ? undefined : tell({ ...about, how: "unflushed-read" });
+    return installed.some((each) => each.data.flushed >= position)
+      ? undefined
+      : tell({ ...about, how: "unflushed-read" });
   const isOfLog = (each: StoryRecord): boolean => String(each.data.path).endsWith(".log");
-  const remembered = recordsIn(run, began?.time ?? 0, served.time).filter((each) => each.host === host && isFromCache(each));
+  const remembered = recordsIn(run, began?.time ?? 0, served.time).filter(
+    (each) => each.host === host && isFromCache(each),
+  );
   const log = remembered.findLast(isOfLog) ?? remembered.at(-1);
   if (log !== undefined)
-    return tell({ ...about, how: "cached-log", file: String(log.data.path), cached: Number(log.data.age) }, "SD-9", log);
+    return tell(
+      { ...about, how: "cached-log", file: String(log.data.path), cached: Number(log.data.age) },
+      "SD-9",
+      log,
+    );
   const synced = recordsIn(run, write.invoked, served.time).find((each) => is(each, "file-synced") && isOfLog(each));
   if (synced === undefined) return tell({ ...about, how: "unwritten-log" }, "SD-9");
   const isFollowed = recordsIn(run, write.invoked, read.invoked).some(
@@ -201,7 +234,8 @@ function explainSecondWriter({ trace: { records } }: ToldRun, lost: RecordedOper
   const makers = records.filter((each) => is(each, "manifest-created") && each.data.manifest === manifest);
   const [made] = makers;
   // The node may have made this manifest itself: on separate disks, manifests can have equal numbers.
-  if (made === undefined || made.index > (recovered?.index ?? 0) || makers.some(({ host }) => host === node)) return undefined;
+  if (made === undefined || made.index > (recovered?.index ?? 0) || makers.some(({ host }) => host === node))
+    return undefined;
   const why = { ...about, other: made.host, manifest: String(manifest) };
   return because("foreign-manifest", why, [begun, made, ...calls, recovered], "SD-11");
 }

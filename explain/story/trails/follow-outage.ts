@@ -38,9 +38,15 @@ export async function followOutage(run: ToldRun, finding: Finding): Promise<Trai
   const about = { kind: "no-failover", host, key } as const;
   if (withoutServices(run.machines.nodes).join() === host) return tell({ ...about, how: "only-node" });
   if (takeover === undefined || takeover.host === host)
-    return (await hasLedAlone(run, host, end.time - age, end)) ? tell({ ...about, how: "no-successor", age }) : undefined;
-  const requests = past.filter((each) => is(each, "message-delivered") && each.data.aboutType === op && each.data.aboutKey === key);
-  const isAsked = requests.some((each) => each.index > takeover.index && each.host === takeover.host && each.data.from === end.host);
+    return (await hasLedAlone(run, host, end.time - age, end))
+      ? tell({ ...about, how: "no-successor", age })
+      : undefined;
+  const requests = past.filter(
+    (each) => is(each, "message-delivered") && each.data.aboutType === op && each.data.aboutKey === key,
+  );
+  const isAsked = requests.some(
+    (each) => each.index > takeover.index && each.host === takeover.host && each.data.from === end.host,
+  );
   // That no request arrived can be said only if the trace names such requests at all.
   if (requests.length === 0 || isAsked || (attempt?.index ?? 0) < takeover.index) return undefined;
   return tell({ ...about, how: "successor-unused", successor: takeover.host, client: end.host, op }, takeover);

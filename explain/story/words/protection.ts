@@ -20,7 +20,8 @@ export const PROTECTION_WORDINGS: Wordings<ProtectionFact> = {
   "file-gone": (fact) => phrase(`why-${fact.how}`, fact),
   "unseen-write": (fact) => phrase(`why-${fact.how}`, fact),
   "no-failover": (fact) => phrase(`why-${fact.how}`, fact),
-  "second-writer": (fact) => phrase(fact.manifest === undefined ? "why-foreign-deletion" : "why-foreign-manifest", fact),
+  "second-writer": (fact) =>
+    phrase(fact.manifest === undefined ? "why-foreign-deletion" : "why-foreign-manifest", fact),
 };
 
 /** Says which share of all nodes had synced a write. */
