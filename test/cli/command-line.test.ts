@@ -234,7 +234,7 @@ describe("a command", () => {
         work: pattern`${saying("count-client", { count: 3 })}[^]*?`,
       }),
     );
-    const vanished = saying("explain-table-vanished", { host: /replica-\d/, deleter: "primary", file: /\d{6}\.sst/ });
+    const vanished = saying("story-why-table-vanished", { host: /replica-\d/, deleter: "primary", file: /\d{6}\.sst/ });
     expect(replay.out).toMatch(
       pattern`${saying("story-title-table-vanished")}\n[^]*${saying("story-why")}: ${vanished}`,
     );

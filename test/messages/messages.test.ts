@@ -56,7 +56,7 @@ describe("message catalogues", () => {
       gap: 117_000,
     };
     for (const language of languages) {
-      const sentence = render({ id: "explain-table-vanished", params }, language);
+      const sentence = render({ id: "story-why-table-vanished", params }, language);
       for (const word of ["replica-1", "0.608 ms", "000005.sst", "0.117 ms"]) expect(sentence).toContain(word);
     }
     expect(render({ id: "event-flush-finished", params: { file: 7 } }, "zh-CN")).toContain("000007.sst");

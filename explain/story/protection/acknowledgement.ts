@@ -111,7 +111,7 @@ export function changeClue(run: SafeRun, record: CopyRecord, change: CopyChange 
   const at = change && run.trace.records[change.record];
   if (change === undefined || at === undefined) return [];
   const { host, lostBy } = change;
-  const fact = describeChange(record, change, lostBy === undefined ? "has" : `lost-${lostBy}`);
+  const fact = describeChange(record, change);
   const clue = { record: at, fact, observed: change, weight: Weight.ESSENTIAL };
   // A clue with a host goes to the end of its event. A gain must stay ahead of an acknowledgement in the same event.
   return [lostBy === undefined && at.host === host ? clue : { ...clue, host }];

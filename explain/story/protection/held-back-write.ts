@@ -4,7 +4,7 @@ import { is, type StoryRecord } from "../../facts/events.ts";
 import { linkName } from "../../facts/insides.ts";
 import { replicaOf } from "../../facts/lineage.ts";
 import { writtenBy } from "../../facts/observations.ts";
-import { clueAt, endOf, factOf, faultClues, stepAt, storyMessage, toChange, Weight } from "../clues.ts";
+import { clueAt, endOf, factOf, faultClues, stepAt, toChange, Weight } from "../clues.ts";
 import { exchangeOf } from "../copies/record-write.ts";
 import { promotionClue } from "../missed/sampled-steps.ts";
 import { findStoppedMessages } from "../steps/stopped-messages.ts";
@@ -70,12 +70,7 @@ async function explainWait(
     ...clue,
     ...protecting(clue.record, { kind: "client-waits", event: factOf(clue), client: outcome.host }),
   }));
-  // The takeover's own text names the end of the new log, where another entry may have the index of this write.
-  const without = storyMessage(
-    "without",
-    { ...change, missed: "story-assignment" },
-    { event: storyMessage("copies-takes-over", { host: successor }) },
-  );
+  const leader = { kind: "lead", epoch: undefined, isTerm: false } as const;
   return {
     clues: [
       ...outageClues(run, unreached, own.time, own.time),
@@ -86,7 +81,7 @@ async function explainWait(
       ...clueAt(reply, Weight.IMPORTANT).filter(({ record }) => record.index < outcome.index),
       ...clueAt(outcome, Weight.ESSENTIAL),
       ...promotionClue(run, takeover),
-      stepAt(takeover, Weight.ESSENTIAL, without),
+      stepAt(takeover, Weight.ESSENTIAL, { kind: "took-over", host: successor, leader, isAgain: false, lacks: change, rivals: [] }),
     ],
     why: {
       kind: "write-held-back",

@@ -20,9 +20,10 @@ import { followStandby } from "../statements/application-steps.ts";
 export async function followOutage(run: ToldRun, finding: Finding): Promise<Trail | undefined> {
   const write = run.operations[finding.operation ?? -1];
   const end = write && endOf(run, write);
-  const { other: host, age } = finding.message.params;
-  const isOffline = finding.kind === "no-recovery" && typeof host === "string" && typeof age === "number";
-  if (!isOffline || write?.key === undefined || end === undefined) return undefined;
+  const { other: host, age, count } = finding.message.params;
+  // Only the finding that a key was offline counts the failed writes since the fault of one machine.
+  const isOffline = count !== undefined && typeof host === "string" && typeof age === "number";
+  if (finding.kind !== "no-recovery" || !isOffline || write?.key === undefined || end === undefined) return undefined;
   const { key, op, invoked } = write;
   const past = recordsIn(run, 0, end.time);
   const group = past.findLast(({ data }) => data.aboutKey === key && data.aboutGroup !== undefined)?.data.aboutGroup;

@@ -29,7 +29,7 @@ test.each([
   const run = await traceCell(address);
   expect(run.report.data.harms).toMatchObject([{ harm: "stale-reads" }]);
   const story = await tellHazard(run);
-  expect(story).toMatchObject({ safe: true, isBesideLag: true, harm: undefined, omitted: [] });
+  expect(story).toMatchObject({ safe: true, isBesideLag: true, harm: undefined });
   expect(showsHazard(story, run.trace.records, hazard)).toBe(true);
 });
 

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { findCell } from "../../../cli/replay/cell-run.ts";
 import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
+import type { FactOf } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../../explain/story/tell-protection.ts";
@@ -10,15 +11,14 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { withLeanPlans } from "../../../scenarios/definition/lean-plans.ts";
 import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
 import { findSeed } from "../../support/find-seed.ts";
-import { pattern, saying } from "../../support/saying.ts";
 import { expectTrueProtection } from "../facts/true-copies.ts";
-import { listIds, planOf, told, withOwnTimeout } from "./told.ts";
+import { listFacts, planOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
-function protectedBy(why: string, scenario: string, topology: string) {
+function protectedBy(why: object, scenario: string, topology: string) {
   const tellSeed = (seed: number) => told(withOwnTimeout(planOf(scenario, topology, seed)), null);
-  return findSeed(tellSeed, ({ story }) => story?.why.id === `story-${why}`);
+  return findSeed(tellSeed, ({ story }) => expect.objectContaining(why).asymmetricMatch(story?.why));
 }
 
 test(
@@ -27,8 +27,9 @@ test(
   async () => {
     const { run } = findCell("C9", undefined);
     const { story, trace } = await told(planOf(run.scenario, run.topology, run.seed), null);
-    const { host, requestRecord } = story.why.params;
-    const place = story.steps.findIndex(({ record }) => record === requestRecord);
+    expect(story.why).toMatchObject({ kind: "read-held-back", isDeposed: true });
+    const { host } = story.why as FactOf<"read-held-back">;
+    const place = story.steps.findIndex(({ fact }) => fact.kind === "while-old");
     const leaders = lifelinesAt(story, story.steps[place]).filter(({ leads }) => leads);
     expect(leaders).toHaveLength(2);
     expect(story.steps.slice(place + 1, -1).map(({ record }) => trace.records[record])).toMatchObject([
@@ -40,10 +41,10 @@ test(
 );
 
 test.each([
-  ["kept-replayed", "hazard-crash", "single", "key-replayed"],
-  ["kept-outlasted", "hazard-partition", "single", "fault-ended"],
-  ["kept-table", "hazard-compaction", "raft:read-index", "tables-released"],
-])("%s is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind) => {
+  [{ kind: "kept", how: "replayed" }, "hazard-crash", "single", "key-replayed"],
+  [{ kind: "kept", how: "outlasted" }, "hazard-partition", "single", "fault-ended"],
+  [{ kind: "table-kept", by: "read" }, "hazard-compaction", "raft:read-index", "tables-released"],
+])("%j is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind) => {
   const { story, trace } = await protectedBy(why, scenario, topology);
   expect(story).toMatchObject({ safe: true, finding: undefined, harm: undefined, remedy: undefined });
   expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
@@ -62,12 +63,13 @@ test("a leader that is cut off keeps its client waiting", { tags: ["slow"] }, as
   const plan = planOf("primary-partition", "raft:lease", 1);
   // A read from the replaced leader would be the greater danger, so the only client is one that writes.
   const run = await told({ ...plan, clients: plan.clients.filter(({ name }) => name === "scattered") }, null);
-  const absent = saying("story-copies-holder", { host: /node-\d/, state: "story-copies-cut-off" });
-  expect(run.text).toMatch(saying("story-copies-unacknowledged", { absent: pattern`${absent}.*` }));
+  const { successor, reach } = run.story.why as FactOf<"write-held-back">;
+  expect(reach.unreached).toContain(successor);
   await expectTrueProtection(run.story, run);
   // A compiled program has no record of copies, so the trace alone must tell it.
   const compiled = await tellProtection({ ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true });
-  expect(compiled).toMatchObject({ why: { id: "story-held-back-write" }, copies: undefined, omitted: [] });
+  expect(compiled).toMatchObject({ why: { kind: "write-held-back" }, copies: undefined });
+  expect(compiled.why).not.toHaveProperty("reach");
 });
 
 test(
@@ -78,26 +80,30 @@ test(
     // Only the primary fails, long after its last write.
     const clients = plan.clients.filter(({ name }) => name === "early" || name === "prober");
     const run = await told({ ...plan, clients, faults: plan.faults.slice(-1) }, null);
-    const count = saying("story-copies-synced-by", { share: "story-copies-share", synced: 1, nodes: 3 });
-    expect(run.text).toMatch(pattern`${count}[^]*${saying("story-copies-synced-late")}`);
-    expect(listIds(run.story)).not.toContain("story-copies-share-majority");
+    expect(listFacts(run.story).filter(({ kind }) => kind === "acknowledged" || kind === "synced-late")).toMatchObject([
+      { kind: "acknowledged", holders: [expect.any(String)], nodes: 3 },
+      { kind: "synced-late" },
+    ]);
+    expect(run.story.why).not.toHaveProperty("promise");
     await expectTrueProtection(run.story, run);
   },
 );
 
 test("a compaction race on raft:lease is told by a follower's read", { tags: ["slow"] }, async () => {
-  const { story, report } = await told(planOf("hazard-compaction", "raft:lease", 1), null);
-  const { node } = report.operations[Number(story.why.params["read"])];
+  const { story, trace } = await told(planOf("hazard-compaction", "raft:lease", 1), null);
+  const { node } = story.steps.map(({ record }) => trace.records[record].data).findLast(({ kind, op }) => kind === "client-answered" && op === "read");
   expect(lifelinesAt(story, story.steps.at(-1))).toContainEqual(
     expect.objectContaining({ host: String(node), leads: false }),
   );
 });
 
 test("the check of copies notices a sentence or a record that names the wrong nodes", { tags: ["slow"] }, async () => {
-  const run = await protectedBy("copies-kept", "primary-disk-lost", "raft:read-index");
+  const run = await protectedBy({ kind: "kept", promise: expect.anything() }, "primary-disk-lost", "raft:read-index");
   const { story } = run;
-  const why = { ...story.why, params: { ...story.why.params, "count.holders": story.copies.nodes.join(", ") } };
-  await expect(expectTrueProtection({ ...story, why }, run)).rejects.toThrow(/to contain/);
+  const steps = story.steps.map((step) =>
+    step.fact.kind === "acknowledged" ? { ...step, fact: { ...step.fact, holders: story.copies.nodes } } : step,
+  );
+  await expect(expectTrueProtection({ ...story, steps }, run)).rejects.toThrow(/the holders/);
   const changes = story.copies.changes.map((change) => ({ ...change, copy: "synced" as const }));
   await expect(expectTrueProtection({ ...story, copies: { ...story.copies, changes } }, run)).rejects.toThrow(
     /is synced/,
@@ -105,7 +111,7 @@ test("the check of copies notices a sentence or a record that names the wrong no
 });
 
 test("the check of stories notices a protection in a story that is not safe, and a harm that the run lacks", async () => {
-  const { story, plan, report, trace } = await protectedBy("kept-replayed", "hazard-crash", "single");
+  const { story, plan, report, trace } = await protectedBy({ kind: "kept", how: "replayed" }, "hazard-crash", "single");
   const check = (changes: Partial<Story>) =>
     untruths({ ...story, ...changes }, { topology: topologyOf(plan), plan, report, trace });
   expect(await check({ safe: false })).toEqual(["not one moment of protection"]);

@@ -14,7 +14,7 @@ const SHOWN_BY: Readonly<Record<HazardId, (steps: readonly Data[], story: Story)
       ({ kind, path }) => kind === "manifest-created" || (kind.startsWith("stale-") && /MANIFEST/.test(path)),
     ) ||
     (steps.some(replacesTable) && steps.some(({ kind }) => kind === "full-sync-installed")),
-  lag: (_, { harm, why }) => harm?.harm === "stale-reads" || why.id === "story-held-back-read",
+  lag: (_, { harm, why }) => harm?.harm === "stale-reads" || why.kind === "read-held-back",
   partition: (steps) => steps.some(({ kind, fault }) => kind === "fault-began" && fault === "partition"),
   crash: (steps) => steps.some(({ kind }) => kind === "host-lost-power"),
   "disk-lost": (steps) => steps.some(({ kind, fault }) => kind === "host-wiped" || fault === "wipe"),

@@ -152,5 +152,5 @@ test("an attempt that fails gets the run's own story of what protected the data"
     sentence("challenge-handover-leader", { older: leader, newer: anyNode }),
   ]);
   const cutOff = await judged("stale-read", { ...solved("stale-read", "raft:as-written"), design: RAFT });
-  expect(cutOff.sentences).toContainEqual(sentence("story-held-back-read", { host: "node-3" }));
+  expect(cutOff.sentences).toContainEqual(sentence("story-read-held-back", { host: "node-3" }));
 });

@@ -7,7 +7,10 @@ import { marksOf, openingStep, wordsOf } from "../../../report-ui/story/story-ma
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusOf } from "../../../explain/picture/story-focus.ts";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
-import type { Story } from "../../../explain/story/story.ts";
+import { writtenBy } from "../../../explain/facts/observations.ts";
+import { listParts } from "../../../explain/story/fact.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { decisiveStep, type Story } from "../../../explain/story/story.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 
 type Lies = Generator<string>;
@@ -19,7 +22,7 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
   const film = new StoryFilm(run, focusOf(run, story));
   const words = wordsOf(film, "en");
   const plain = (real: unknown): string => story.names?.find((name) => name.real === real)?.plain ?? String(real);
-  const write = run.operations[Number(story.why.params["operation"])];
+  const write = findWrite(run, story);
   const written = write && `${plain(write.key)} = ${write.op === "delete" ? "nothing" : plain(write.input)}`;
   const isLoss = story.harm?.harm === "lost-writes" && write !== undefined;
   let showsLoss = false;
@@ -61,6 +64,15 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
   const stores = run.records.filter(({ data }) => data.kind === "key-stored" && data["value"] === write?.input);
   const isOnlyInService = stores.length > 0 && stores.every(({ data }) => data["database"] === undefined);
   if (isLoss && !showsLoss && !isOnlyInService) yield `${written} is never crossed out`;
+}
+
+/** Finds the write that "Why" is about. Only deletions can be equal, and the story is then about the last one. */
+function findWrite({ operations }: Recording, story: Story) {
+  const [{ key, value } = {}] = listParts(story.why).flatMap((part) => ("key" in part && "value" in part ? part : []));
+  const equal = operations.filter(
+    (each) => each.key === key && writtenBy(each) === (value === NOTHING ? null : (value ?? "")),
+  );
+  return equal.findLast(({ completed }) => completed <= decisiveStep(story).time) ?? equal[0];
 }
 
 /** Whether a node has lost its disk, or has stored a value without a sync and then lost bytes in a power loss. */

@@ -11,6 +11,7 @@ import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusIn, focusOf } from "../../../explain/picture/story-focus.ts";
 import { recordRun } from "../../../explain/recording/record-run.ts";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
+import { listParts, type FactOf } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
@@ -20,12 +21,11 @@ import { documentSections } from "../../../scenarios/claims/sections.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { expectTrueProtection } from "../../explain/facts/true-copies.ts";
 import { showsHazard } from "../../explain/story/shows-hazard.ts";
-import { expectTrueTo, firstRun, planOf, plansOf, textOf } from "../../explain/story/told.ts";
+import { expectTrueTo, firstRun, listFacts, planOf, plansOf } from "../../explain/story/told.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { liesOfStory } from "./story-lies.ts";
 
 const SLOW = { tags: ["slow"] };
-const SYNCED_THEN_ACKNOWLEDGED = pattern`${saying("story-synced-on-shared-disk")}\n.*write .* ✔`;
 
 /** Records a run and its story as the page does. */
 async function filmed(plan: Plan, topic?: string) {
@@ -63,15 +63,19 @@ test.each(eventful)("%s under %s: the cell, its story and its pictures agree", S
   const traced = { topology: topologyOf(plan), plan, report, trace };
   await expectTrueTo(story, traced);
   const isShared = run.machines.disks.length > 0;
-  if (story.safe && isShared) expect(textOf(story)).toMatch(SYNCED_THEN_ACKNOWLEDGED);
+  const synced = story.steps.findIndex(({ fact }) => fact.kind === "synced-on-shared-disk");
+  if (story.safe && isShared)
+    expect(story.steps.slice(synced, synced + 2).map(({ record }) => run.records[record].data)).toMatchObject([
+      { kind: "key-stored", synced: true },
+      { kind: "client-answered", op: "write" },
+    ]);
   else if (story.safe) await expectTrueProtection(story, traced);
   // The nodes of an object store share its manifest and its checkpoints, so no story may say that they share no file.
   const sharesFiles = isShared || run.machines.nodes.includes("object-store");
   const readsOwnFiles =
     ["compaction", "manifest"].includes(cell.hazard) && !sharesFiles && run.machines.nodes.length > 1;
-  const ownFiles = [saying("story-own-files-manifest"), saying("story-own-files-compaction")];
-  expect(ownFiles.some((sentence) => sentence.test(textOf(story)))).toBe(readsOwnFiles);
-  expect(story).toMatchObject({ safe: harm === undefined, omitted: [] });
+  expect(listFacts(story).some(({ kind }) => kind === "own-files")).toBe(readsOwnFiles);
+  expect(story.safe).toBe(harm === undefined);
   expect(story.harm?.harm).toBe(harm);
   expect(story.explained).toBe(true);
   expect(story.remedy?.message.id).not.toBe("story-remedy-careful");
@@ -121,7 +125,8 @@ test(
 
     const { run: other } = await filmed({ ...plan, topology: "wal-stream:semi" });
     const again = new StoryFilm(other, focusIn(other, run, film.focus));
-    expect(again.focus.write).toMatchObject({ key: story.why.params["key"], value: story.why.params["value"] });
+    const { key, value } = listParts(story.why).find((part) => part.kind === "change");
+    expect(again.focus.write).toMatchObject({ key, value });
     const isAlone = (each: StoryFilm): boolean => {
       const { nodes } = each.at(each.focus.write?.answered ?? 0);
       const holders = nodes.filter(({ copies }) =>
@@ -180,7 +185,7 @@ test(
     expect([mark.tone, file.state, file.holders]).toEqual([
       "good",
       "synced",
-      expect.arrayContaining([other.story.why.params["host"]]),
+      expect.arrayContaining([(other.story.why as FactOf<"table-kept">).host]),
     ]);
   },
 );

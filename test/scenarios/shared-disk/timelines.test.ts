@@ -36,13 +36,9 @@ function linesOf({ steps, kinds }: Story & { kinds: string[] }): string[] {
   return steps.map(({ hosts }, at) => `${hosts[0]}: ${kinds[at]}`);
 }
 
-function expectTold({ why }: Story, id: string): void {
-  expect(why.id).toBe(id);
-}
-
 test("shows the document's timeline, in which the replica opens the table (SD-26)", async () => {
   const shown = await shownBy("printed-timeline", `${AS_WRITTEN}+deferred-deletion`);
-  expectTold(shown, "explain-printed-order");
+  expect(shown.why).toMatchObject({ kind: "reported", message: { id: "explain-printed-order" } });
   expect(shown.claim).toBe("SD-26");
   expect(linesOf(shown)).toEqual([
     "primary: compaction-started",
@@ -55,7 +51,7 @@ test("shows the document's timeline, in which the replica opens the table (SD-26
 
 test("explains a vanished table by the same steps with the deletion before the read (SD-2)", async () => {
   const shown = await shownBy("printed-timeline", AS_WRITTEN, "table-vanished");
-  expectTold(shown, "explain-table-vanished");
+  expect(shown.why).toMatchObject({ kind: "file-gone", how: "table-vanished", deleter: "primary" });
   expect(shown.kinds.join(" ")).toMatch(
     /compaction-started version-installed file-unlinked stale-attributes (decided )+get-failed/,
   );
@@ -78,7 +74,7 @@ test("a table can be opened until it is deleted", async () => {
 
 test("a replica waits for the rest of an incomplete edit, and then reads it (SD-4)", async () => {
   const shown = await shownBy("torn-manifest", AS_WRITTEN);
-  expectTold(shown, "explain-torn-edit");
+  expect(shown.why).toMatchObject({ kind: "reported", message: { id: "explain-torn-edit" } });
   expect(linesOf(shown)).toEqual([
     "disk: transfer-short",
     expect.stringMatching(/^replica-\d: manifest-incomplete$/),
@@ -88,13 +84,13 @@ test("a replica waits for the rest of an incomplete edit, and then reads it (SD-
 });
 
 test.each([
-  ["invisible-memtable", AS_WRITTEN, "SD-6", /^explain-(unflushed-read|flushed-later)$/],
-  ["invisible-memtable", `${AS_WRITTEN}+wal-tailing`, "SD-7", /^explain-unproven-log$/],
-  ["reader-cache", `${AS_WRITTEN}+unsynced-tailing`, "SD-9", /^explain-cached-log$/],
-  ["writer-cache", `${AS_WRITTEN}+unsynced-tailing+unsynced-writes`, "SD-9", /^explain-unwritten-log$/],
-])("%s on %s explains why the write was invisible", async (name, topology, claim, id) => {
+  ["invisible-memtable", AS_WRITTEN, "SD-6", "unflushed-read"],
+  ["invisible-memtable", `${AS_WRITTEN}+wal-tailing`, "SD-7", "unproven-log"],
+  ["reader-cache", `${AS_WRITTEN}+unsynced-tailing`, "SD-9", "cached-log"],
+  ["writer-cache", `${AS_WRITTEN}+unsynced-tailing+unsynced-writes`, "SD-9", "unwritten-log"],
+])("%s on %s explains why the write was invisible", async (name, topology, claim, how) => {
   const shown = await shownBy(name, topology, "unflushed-read");
-  expect(shown.why.id).toMatch(id);
+  expect(shown.why).toMatchObject({ kind: "unseen-write", how });
   expect(shown.claim).toBe(claim);
   const lines = linesOf(shown);
   expect(lines).toContain("writer: client-invoked");
@@ -103,18 +99,18 @@ test.each([
 
 test("a replica that opens the database for writing is refused by the LOCK (SD-10)", async () => {
   const shown = await shownBy("lock-held", `${AS_WRITTEN}+exclusive-open`, "read-refused");
-  expectTold(shown, "explain-locked");
+  expect(shown.why).toMatchObject({ kind: "why-locked", holder: "primary" });
   expect(linesOf(shown)[0]).toBe("primary: lock-taken");
 });
 
 test("names the node that destroyed another writer's data (SD-11)", async () => {
   const shown = await shownBy("two-writers", `${AS_WRITTEN}+exclusive-open+no-lock`, "lost-write");
   expect(shown.claim).toBe("SD-11");
-  expect(shown.why.id).toMatch(/^explain-foreign-(deletion|manifest)$/);
+  expect(shown.why.kind).toBe("second-writer");
 });
 
 test("deleting an open table causes ESTALE on a network mount, but not on a local disk (SD-25)", async () => {
   const shown = await shownBy("open-table", AS_WRITTEN, "table-stale");
-  expectTold(shown, "explain-table-stale");
+  expect(shown.why).toMatchObject({ kind: "file-gone", how: "table-stale", deleter: "primary" });
   await expect(shownBy("open-table", `${AS_WRITTEN}+posix-disk`, "table-stale", 1)).rejects.toThrow("shows nothing");
 });
