@@ -125,7 +125,9 @@ function leaderWithoutWrite(film: StoryFilm, { record, hosts, fact }: StoryStep)
   const { story, write } = film.focus;
   if (story.harm?.harm !== "lost-writes" || write === undefined || record <= endOf(write)) return undefined;
   if (story.copies !== undefined)
-    return fact.kind === "took-over" && fact.lacks ? film.at(record).nodes.find(({ host }) => host === hosts[0]) : undefined;
+    return fact.kind === "took-over" && fact.lacks
+      ? film.at(record).nodes.find(({ host }) => host === hosts[0])
+      : undefined;
   return film.at(record).nodes.find(({ host, role, copies = [] }) => {
     const own = copies
       .filter((copy) => "pair" in copy)

@@ -81,7 +81,14 @@ async function explainWait(
       ...clueAt(reply, Weight.IMPORTANT).filter(({ record }) => record.index < outcome.index),
       ...clueAt(outcome, Weight.ESSENTIAL),
       ...promotionClue(run, takeover),
-      stepAt(takeover, Weight.ESSENTIAL, { kind: "took-over", host: successor, leader, isAgain: false, lacks: change, rivals: [] }),
+      stepAt(takeover, Weight.ESSENTIAL, {
+        kind: "took-over",
+        host: successor,
+        leader,
+        isAgain: false,
+        lacks: change,
+        rivals: [],
+      }),
     ],
     why: {
       kind: "write-held-back",

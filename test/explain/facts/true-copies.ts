@@ -7,6 +7,7 @@ import { textTerminal } from "../../../terminal/terminal.ts";
 import type { CopyRecord } from "../../../explain/facts/copy-record.ts";
 import { render, say } from "../../../messages/render.ts";
 import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
+import type { FactOf } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
@@ -107,76 +108,39 @@ function listValues({ operations }: TracedRun["report"]): string[] {
   return operations.flatMap(({ input }) => input).filter((each) => typeof each === "string");
 }
 
-/** Returns the nodes whose disks would keep a value if the power failed after an event. */
-async function findDurable(story: Story, run: TracedRun, value: string, event: number) {
-  const storage = await searchStorage(run, value, event);
-  return story.copies.nodes.filter((node) => storage.get(node).durable);
-}
-
-/** Reads what a safe story says about copies, and compares it with the record, the disks and the history. */
+/** Compares what a safe story says about copies with the record, the disks and the history. */
 export async function expectTrueProtection(story: Story, run: TracedRun): Promise<void> {
-  if (story.why.id === "story-copies-unacknowledged") return expectTrueWait(story, run);
-  const text = textOf(story);
-  const step = story.steps.find(({ message }) => message.id.startsWith("story-copies-acknowledges"));
-  const reply = run.trace.records[step.record];
-  expect(reply.data.kind).toBe("message-sent");
+  const { why, steps } = story;
+  if (why.kind === "write-held-back") return expectTrueWait(story, why, run);
+  const place = steps.findIndex(({ fact }) => fact.kind === "acknowledged");
+  const acknowledged = steps[place].fact as FactOf<"acknowledged">;
+  const reply = run.trace.records[steps[place].record];
+  expect(reply).toMatchObject({ host: acknowledged.host, data: { kind: "message-sent" } });
   await expectTrueLifelines(story, run, [reply.event]);
-  if (story.copies.nodes.includes("object-store")) return expectTrueUpload(story, reply);
+  const { key, value, nodes } = story.copies as CopyRecord;
   const synced = lifelinesAt(story, reply).flatMap(({ host, copy }) => (copy === "synced" ? host : []));
-  const { key, value } = story.copies as CopyRecord;
-  const written = { host: reply.host, missed: "story-assignment", key, value };
-  const count =
-    synced.length === 0
-      ? say("en", "story-copies-synced-by-none", written)
-      : say("en", "story-copies-synced-by", { ...written, ...countSynced(story, synced) });
-  expect(text).toContain(count);
-  const before = story.steps.slice(0, story.steps.indexOf(step)).map(({ message }) => render(message));
-  for (const host of synced) {
-    const copy = { host, state: "story-copies-state-synced" };
-    expect(before).toContainEqual(
-      expect.stringMatching(pattern`^(${saying("story-copies-has", copy)}|${saying("story-copies-applied", copy)})`),
-    );
-  }
-  if (story.why.id === "story-copies-kept") expect(synced).toContain(story.why.params["successor"]);
+  expect(acknowledged).toMatchObject({ change: { key, value }, isUploaded: synced.includes("object-store") });
+  if (nodes.includes("object-store")) return;
+  expect(acknowledged, "the holders").toMatchObject({ holders: synced, nodes: nodes.length });
+  const before = steps.slice(0, place).map(({ fact }) => fact);
+  for (const host of synced)
+    expect(before).toContainEqual(expect.objectContaining({ kind: "has-copy", host, copy: "synced" }));
+  if (why.kind === "kept" && why.how === "taken-over" && why.promise) expect(synced).toContain(why.successor);
 }
 
-function expectTrueUpload(story: Story, reply: { event: number }): void {
-  const { copy } = lifelinesAt(story, reply).find(({ host }) => host === "object-store");
-  const id = copy === "synced" ? "story-copies-after-upload" : "story-copies-before-upload";
-  expect(textOf(story)).toMatch(saying(id));
-}
-
-/** Returns the parameters with which a sentence names the nodes that have synced a value. */
-function countSynced(story: Story, synced: readonly string[]): Message["params"] {
-  const { nodes } = story.copies as CopyRecord;
-  const holders = synced.join(", ");
-  if (nodes.length === 1) return { holders, share: "story-copies-share-single" };
-  const share = synced.length > nodes.length / 2 ? "story-copies-share-majority" : "story-copies-share";
-  return { holders, share, synced: synced.length, nodes: nodes.length };
-}
-
-async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
+async function expectTrueWait(story: Story, why: FactOf<"write-held-back">, run: TracedRun): Promise<void> {
   const { key, value, nodes, changes } = story.copies as CopyRecord;
-  const { operations } = run.report;
-  const why = render(story.why);
   const waits = story.steps.find(({ protects }) => protects);
-  const takeover = story.steps.find(({ message }) => message.id === "story-without");
+  const takeover = story.steps.find(({ fact }) => fact.kind === "took-over");
   await expectTrueLifelines(story, run, [waits.event, takeover.event]);
   const gains = changes.filter(({ copy, event }) => copy !== "none" && event <= takeover.event);
   const holders = nodes.filter((node) => gains.some(({ host }) => host === node));
-  const counts = { copies: holders.length, nodes: nodes.length, holders: holders.join(", ") };
-  expect(why).toMatch(saying("story-copies-unacknowledged", { ...counts, missed: "story-assignment", key, value }));
+  expect(why).toMatchObject({ change: { key, value }, reach: { holders, nodes: nodes.length } });
   expect(holders).not.toContain(takeover.hosts[0]);
-  for (const { host, isDown } of lifelinesAt(story, waits))
-    expect(why.includes(say("en", "story-copies-holder", { host, state: "story-copies-down" }))).toBe(isDown);
-  const write = operations.find(({ input }) => input === value);
+  const down = lifelinesAt(story, waits).flatMap(({ host, isDown }) => (isDown ? host : []));
+  expect(why.reach.unreached).toEqual(expect.arrayContaining([...down, takeover.hosts[0]]));
+  const write = run.report.operations.find(({ input }) => input === value);
   expect(write.outcome === "ok" && write.completed <= takeover.time).toBe(false);
-  const earlier = story.facts.find(({ id }) => id === "story-copies-earlier-write");
-  if (earlier === undefined) return;
-  const kept = operations[Number(earlier.params["operation"])].input as string;
-  const reply = run.trace.records[Number(earlier.params["replyRecord"])];
-  const synced = await findDurable(story, run, kept, reply.event);
-  expect(render(earlier)).toMatch(saying("story-copies-earlier-write", countSynced(story, synced)));
 }
 
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */

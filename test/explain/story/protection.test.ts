@@ -91,7 +91,9 @@ test(
 
 test("a compaction race on raft:lease is told by a follower's read", { tags: ["slow"] }, async () => {
   const { story, trace } = await told(planOf("hazard-compaction", "raft:lease", 1), null);
-  const { node } = story.steps.map(({ record }) => trace.records[record].data).findLast(({ kind, op }) => kind === "client-answered" && op === "read");
+  const { node } = story.steps
+    .map(({ record }) => trace.records[record].data)
+    .findLast(({ kind, op }) => kind === "client-answered" && op === "read");
   expect(lifelinesAt(story, story.steps.at(-1))).toContainEqual(
     expect.objectContaining({ host: String(node), leads: false }),
   );

@@ -84,6 +84,9 @@ test("a quick read from a node that is cut off is explained by the cut", { tags:
   // This design acknowledges before any node has applied the write, and the read begins in between.
   const read: Act = { at: write.at + completed - invoked + 1, kind: "read", key: "x", from: "node-2" };
   const { story, records = [] } = (await record(cut, write, read)) ?? {};
-  expect(story).toMatchObject({ cause: { kind: "read-without" }, why: { outcome: expect.arrayContaining([expect.objectContaining({ host: "node-2" })]) } });
+  expect(story).toMatchObject({
+    cause: { kind: "read-without" },
+    why: { outcome: expect.arrayContaining([expect.objectContaining({ host: "node-2" })]) },
+  });
   expect(story?.steps.map((step) => records[step.record]?.data["fault"])).toContain("partition");
 });
