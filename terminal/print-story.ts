@@ -5,7 +5,8 @@ import { plainHost } from "../explain/story/words/plain-names.ts";
 import { SEVERITY_MARKS } from "../report/hazard-text.ts";
 import type { MessageId } from "../messages/english.ts";
 import { severityOfStory } from "../report/severity.ts";
-import { explainMarks, lifelinesAt, markLifeline, nameLifelines } from "../explain/story/copies/record-write.ts";
+import { lifelinesAt } from "../explain/story/copies/record-write.ts";
+import { explainMarks, markLifeline, nameLifelines } from "../explain/story/words/lifelines.ts";
 import {
   decisiveStep,
   lacksCause,

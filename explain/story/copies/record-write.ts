@@ -1,17 +1,17 @@
 /** Makes the record of copies from which both failing and safe runs are told, and decides whether it is complete. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { hasCopy, copyAt, COPY_STATES, type CopyRecord, type CopyChange } from "../../facts/copy-record.ts";
+import { hasCopy, copyAt, type CopyRecord, type CopyChange } from "../../facts/copy-record.ts";
 import { findCopies } from "../../facts/find-copies.ts";
 import type { Insides } from "../../facts/insides.ts";
 import { is, recordsIn, isHeard, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
-import type { Message } from "../../../host/text/message.ts";
-import { NOTHING } from "../../../runs/describe-stored.ts";
-import { endOf, storyMessage } from "../clues.ts";
+import { endOf, toChange } from "../clues.ts";
 import { exchangeBehind, type Exchange } from "../../facts/exchanges.ts";
 import { isService } from "../../facts/traffic.ts";
 import type { Story, StoryStep } from "../story.ts";
+import type { Fact } from "../fact.ts";
+import type { Heard } from "../missed/facts.ts";
 
 /** The copies of a write, with the stores of its group and the links that were cut. */
 export interface RecordedWrite extends Pick<Insides, "stores" | "cuts"> {
@@ -89,21 +89,16 @@ function showsValues({ operations }: ToldRun, { stores }: Insides, until: number
   );
 }
 
-/** Returns the parameters with which sentences name the write. */
-export function nameWrite({ key, value }: CopyRecord): Message["params"] {
-  return { key, value: value ?? NOTHING, missed: storyMessage(value === null ? "deletion" : "assignment").id };
-}
-
 /** Finds the change in which the object store got the write, if that happened by an event. */
 export function findUpload({ changes }: CopyRecord, event: number): CopyChange | undefined {
   return changes.find((each) => isService(each.host) && each.event <= event && hasCopy(each));
 }
 
 /** Says whether the object store had the write at a reply. Returns undefined for a design without such a store. */
-export function describeUpload(record: CopyRecord, { node, reply }: Exchange): Message | undefined {
+export function describeUpload(record: CopyRecord, { node: host, reply }: Exchange): Fact | undefined {
   if (!record.nodes.some(isService)) return undefined;
-  const params = { ...nameWrite(record), host: node, replyRecord: reply.index };
-  return storyMessage(findUpload(record, reply.event) ? "copies-after-upload" : "copies-before-upload", params);
+  const isUploaded = findUpload(record, reply.event) !== undefined;
+  return { kind: "upload-at-reply", host, change: toChange(record), isUploaded, evidence: [reply.index] };
 }
 
 /** Finds the last request of a successful operation, and the reply to it. */
@@ -112,20 +107,19 @@ export function exchangeOf(run: ToldRun, operation: RecordedOperation): Exchange
 }
 
 /** Says which servers' messages reached a node while it handled a read. They need not have been about that read. */
-export function listSenders({ trace, machines }: ToldRun, { node: host, arrival, reply }: Exchange): Message[] {
+export function listSenders(
+  { trace, machines }: ToldRun,
+  { node: host, arrival, reply }: Omit<Exchange, "end">,
+): Heard[] {
   const others = [...machines.nodes, ...machines.disks].filter((each) => each !== host);
   const arrivals = trace.records
     .slice(arrival.index, reply.index)
     .filter((each) => each.host === host && isHeard(each));
-  const senders = others.filter((other) => arrivals.some(({ data }) => data.from === other)).join(", ");
-  return others.length === 0
-    ? []
-    : [storyMessage(senders === "" ? "copies-heard-nobody" : "copies-heard", { host, senders })];
+  const senders = others.filter((other) => arrivals.some(({ data }) => data.from === other));
+  return others.length === 0 ? [] : [{ kind: "heard", host, senders }];
 }
 
-type Lifeline = Pick<CopyChange, "host" | "copy" | "isDown" | "leads">;
-
-const MARKS = { none: "·", replaced: "~", unknown: "?", unsynced: "┆", synced: "┃", leads: "▲", down: "↓" };
+export type Lifeline = Pick<CopyChange, "host" | "copy" | "isDown" | "leads">;
 
 /** Returns the state of each node after a step; nothing for a story without a record of copies. */
 export function lifelinesAt({ copies }: Story, { event = 0 }: Pick<StoryStep, "event">): Lifeline[] {
@@ -134,27 +128,4 @@ export function lifelinesAt({ copies }: Story, { event = 0 }: Pick<StoryStep, "e
     const { copy, isDown, leads } = copyAt(copies, host, event);
     return { host, copy, isDown, leads };
   });
-}
-
-/** Returns one character for a node's copy, and one for its role or outage. */
-export function markLifeline({ copy, isDown, leads }: Lifeline): readonly [copy: string, role: string] {
-  return [MARKS[copy], isDown ? MARKS.down : leads ? MARKS.leads : " "];
-}
-
-/** Returns the headings of the lifelines: "node" above 1, 2 and 3 if the names differ only in their numbers. */
-export function nameLifelines(nodes: readonly string[]): { readonly stem: string; readonly names: readonly string[] } {
-  const stem = /^(.+)-\d+$/.exec(nodes[0] ?? "")?.[1];
-  return stem !== undefined && nodes.every((node) => node.startsWith(`${stem}-`))
-    ? { stem, names: nodes.map((node) => node.slice(stem.length + 1)) }
-    : { stem: "", names: nodes };
-}
-
-/** Explains the marks that a story uses. */
-export function explainMarks(story: Story): (readonly [mark: string, meaning: Message])[] {
-  const used = new Set(story.steps.flatMap((step) => lifelinesAt(story, step).flatMap(markLifeline)));
-  return [
-    ...COPY_STATES.map((state) => [MARKS[state], storyMessage(`copies-state-${state}`)] as const),
-    [MARKS.leads, storyMessage("copies-leads")] as const,
-    [MARKS.down, storyMessage("copies-down")] as const,
-  ].filter(([mark]) => used.has(mark));
 }

@@ -2,43 +2,45 @@
  * Answers who held a change from the versions that a model's trace shows. This is for what has no samples: counters,
  * sets, lists, moved keys, shared disks, and replicas that differ.
  */
-import type { Message } from "../../../host/text/message.ts";
-import { isUnreadable, NOTHING } from "../../../runs/describe-stored.ts";
+import { isUnreadable } from "../../../runs/describe-stored.ts";
 import { LOG_DIRECTORY } from "../../../topologies/blocks/log.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";
 import { hasPayload, is, namesKey, recordsIn, isFromCache, type StoryRecord } from "../../facts/events.ts";
 import { includes, isOn, replicaOf, type Holding as HeldVersion } from "../../facts/lineage.ts";
 import { isLeading } from "../../facts/leaders.ts";
-import { writtenBy } from "../../facts/observations.ts";
-import { listModelReigns } from "../../facts/reigns.ts";
-import { because, clueAt, eventAt, storyMessage, Weight, type Clue, type Trail } from "../clues.ts";
+import { effectsOf, isAt, writtenBy } from "../../facts/observations.ts";
+import { listModelReigns, reignAt } from "../../facts/reigns.ts";
+import { clueAt, Weight, type Clue, type Trail } from "../clues.ts";
 import { exchangeOf } from "../copies/record-write.ts";
 import { changeClues, commandsIn } from "../steps/shard-steps.ts";
 import { findStoppedMessages, stoppedClue } from "../steps/stopped-messages.ts";
 import { holdingClue, storeClue, valueOfVersion } from "../steps/value-clues.ts";
 import type { ToldRun } from "../told-run.ts";
-import { explainMiss, remark, toWhy } from "./explain-miss.ts";
+import { explainMiss, findUnkept, toWhy } from "./explain-miss.ts";
 import { findCause, type MissCause } from "./find-cause.ts";
-import { isLacked, type Holding, type Holdings, type Miss } from "./holdings.ts";
+import { isLacked, isLasting, type Holding, type Holdings, type Miss } from "./holdings.ts";
 import { missedInMove, type StoredMiss, type VersionMiss } from "./missed-in-move.ts";
-import { toAnswer } from "./sampled-source.ts";
-import { phrase } from "./words.ts";
 import type { TraceKind } from "../../../runs/events.ts";
+import { exchangeBehind, type Exchange } from "../../facts/exchanges.ts";
+import { findAnswer } from "./answers.ts";
+import type { Cause, OldFiles } from "./facts.ts";
+import { takeoverOf } from "./takeovers.ts";
 
 const LOG_LOSSES = ["log-truncated", "log-reset", "rewound"] as const;
 const DATA_LOSSES = [...LOG_LOSSES, "full-sync-installed", "copy-unusable", "disk-was-lost"] as const;
 
 export async function followVersions(run: ToldRun, missed: VersionMiss): Promise<Trail> {
-  const { lineage, change, host, shown, at } = missed;
+  const { lineage, change, at } = missed;
   const version = lineage.versionBy(change);
-  const read = { host, shown: valueOfVersion(lineage, shown), answerRecord: at.index };
-  const about = { ...lineage.place, ...read, operation: change.index };
-  if (version?.record === undefined) return explainUnstored(run, missed, about);
+  if (version?.record === undefined) return explainUnstored(run, missed);
   const first = version.record;
-  const name = storyMessage(version.value === NOTHING ? "deletion" : "assignment").id;
-  const value = valueOfVersion(lineage, version);
-  const params = { ...about, value, missed: name, writer: first.host, storeRecord: first.index };
-  const stored = { ...missed, run, first, params };
+  const name = {
+    kind: "change",
+    of: "write",
+    key: lineage.place.key,
+    value: valueOfVersion(lineage, version),
+  } as const;
+  const stored = { ...missed, run, first, name };
   const trail = missedInMove(stored) ?? explainStored(stored, await createMiss(stored));
   // A writer that waits for the object store applies a change after its upload, and its standby fetches it from there.
   const upload = chainBehind(run.trace, first).find((record) => is(record, "log-uploaded"));
@@ -49,10 +51,12 @@ export async function followVersions(run: ToldRun, missed: VersionMiss): Promise
     : { ...trail, clues };
 }
 
-function explainUnstored(run: ToldRun, { lineage, change }: VersionMiss, params: Message["params"]): Trail {
-  // A record that cannot be read may be this very change, such as a design's own mark for a deletion.
+function explainUnstored(run: ToldRun, { lineage, change }: VersionMiss): Trail {
+  const effect = effectsOf(change).findLast((each) => isAt(each, lineage.place));
+  // A record that cannot be read may be this very change, such as a design's own mark for a deletion. So may an equal one.
   const mayBeStored = lineage.holdings.some(
-    ({ record, version }) => record.time >= change.invoked && isUnreadable(version.value),
+    ({ record, before, version: { value } }) =>
+      record.time >= change.invoked && (isUnreadable(value) || effect?.explains(before.value, value) === true),
   );
   // A user's design may keep its data elsewhere, or in a form of its own.
   const stored = lineage.versions.filter(({ record }) => record !== undefined);
@@ -65,24 +69,32 @@ function explainUnstored(run: ToldRun, { lineage, change }: VersionMiss, params:
       : run.trace.records.some(
           (each) => is(each, "key-stored") && written.has(JSON.stringify([each.data.key, each.data.value])),
         );
-  return { clues: [], ...(mayBeStored || !isVisible ? { why: undefined } : because("never-stored", params)) };
+  if (mayBeStored || !isVisible || change.outcome !== "ok") return { clues: [], why: undefined };
+  return { clues: [], why: { kind: "why-never-stored", key: lineage.place.key }, cause: { kind: "never-stored" } };
 }
 
 async function createMiss(stored: StoredMiss): Promise<Miss> {
-  const { run, lineage, change, witness, first, shown, at, since, params } = stored;
+  const { run, lineage, change, witness, first, shown, at, since, name } = stored;
   const { group } = replicaOf(first);
-  const past = lineage.holdings.filter(({ record }) => record.index <= at.index);
-  // With several groups, the node that answers need not be one that has the key.
-  const isRelayed = group !== undefined && !past.some((each) => each.host === stored.host);
-  const host = (isRelayed ? past.findLast(({ version }) => version === shown)?.host : undefined) ?? stored.host;
-  const hosts = new Set([host, ...lineage.holdings.filter((each) => each.group === group).map((each) => each.host)]);
   const roles = group === undefined ? await run.fieldsUntil(at.event, "roles") : [];
   const demotions = roles.filter(({ after }) => !isLeading(after));
+  const reigns = listModelReigns(run.trace.records, group, demotions);
+  const leads = (record: StoryRecord): boolean => reignAt(reigns, record.host, record) !== undefined;
+  const decide = (exchange: Exchange | undefined) =>
+    exchange && findAnswer(run, exchange, leads, ({ data }) => data.aboutKey === name.key);
+  const isCompared = !is(at, "client-answered");
+  const answered = isCompared ? undefined : decide(exchangeBehind(run, at));
+  const asked = answered?.host ?? stored.host;
+  const past = lineage.holdings.filter(({ record }) => record.index <= at.index);
+  // With several groups, the node that answers need not be one that has the key.
+  const isRelayed = group !== undefined && !past.some((each) => each.host === asked);
+  const host = (isRelayed ? past.findLast(({ version }) => version === shown)?.host : undefined) ?? asked;
+  const hosts = new Set([host, ...lineage.holdings.filter((each) => each.group === group).map((each) => each.host)]);
   const holdings: Holdings = {
     change,
-    name: { id: String(params["missed"]), params },
+    name,
     stores: run.machines.nodes.filter((node) => hosts.has(node)),
-    reigns: listModelReigns(run.trace.records, group, demotions),
+    reigns,
     at: (store, record) => findHolding(stored, store, record),
   };
   const isAcknowledged = change.outcome === "ok" && change.completed <= since;
@@ -94,11 +106,12 @@ async function createMiss(stored: StoredMiss): Promise<Miss> {
   return {
     run,
     holdings,
-    promise: exchange ? toAnswer(exchange) : { host: first.host, request: first, answer: first, reply: first },
+    promise: decide(exchange) ?? { host: first.host, request: first, answer: first, reply: first },
     promisedBy: exchange === undefined ? "applied" : isAcknowledged ? "acknowledged" : "returned",
-    answer: { host, request: begin, answer: stored.reply ?? at, reply: at },
+    answer: { host, request: begin, answer: answered?.answer ?? at, reply: at },
     shownAt,
-    isCompared: !is(at, "client-answered"),
+    isCompared,
+    isLasting: isCompared || run.operations.some((each) => each.invoked === since && isLasting(each)),
   };
 }
 
@@ -138,7 +151,7 @@ function findHolding(stored: StoredMiss, host: string, at: StoryRecord): Holding
 }
 
 function explainStored(stored: StoredMiss, miss: Miss): Trail {
-  const { run, lineage, change, first, since, params } = stored;
+  const { run, lineage, change, first, since, name } = stored;
   const cause = findCause(miss);
   const { kind, leader, turn } = cause;
   const { host } = cause.holding;
@@ -153,16 +166,15 @@ function explainStored(stored: StoredMiss, miss: Miss): Trail {
   ];
   const loadsFiles = run.trace.records.some((each) => each.host === host && is(each, "manifest-read"));
   if (lineage.isShared && loadsFiles && host !== first.host && !leader && !isUndone && miss.isCompared !== true)
-    return fromFiles(stored, obstacles, { ...params, host });
+    return fromFiles({ ...stored, host }, obstacles);
   const unsent = kind === "never-arrived" ? describeUnsent(stored, host) : undefined;
-  const lag = arrival && phrase("caught-up", { host, writer: first.host, lag: arrival.record.time - first.time });
-  const conclusion = explainMiss(miss, cause, { ofTurn: remark("detail", kind === "read-without" ? lag : unsent) });
-  const without = leader && storyMessage("without", params, { event: eventAt(leader.begin) });
+  const reason = unsent ?? findUnkept(miss, cause);
+  const without = leader && takeoverOf(miss.holdings.reigns, leader, name);
   // A replica that merely lags differs too, and a read need not include a change that came after its beginning.
   const isOpen =
-    kind === "never-arrived" ? obstacles.length === 0 && !unsent : kind === "read-without" && first.time > since;
+    kind === "never-arrived" ? obstacles.length === 0 && !reason : kind === "read-without" && first.time > since;
   return {
-    ...(isOpen ? { why: undefined } : toWhy(conclusion)),
+    ...(isOpen ? { why: undefined } : toWhy(explainMiss(miss, cause, { cause: reason }))),
     clues: [
       ...clueAt(leader?.begin, Weight.ESSENTIAL, without),
       ...listLossClues(stored, cause),
@@ -202,13 +214,13 @@ function listLossClues(stored: StoredMiss, { holding, losers, leader, turn }: Mi
 }
 
 /** Says that the writer sent nothing to a node while it handled the change. */
-function describeUnsent({ run, first, change, at }: StoredMiss, to: string): Message | undefined {
+function describeUnsent({ run, first, change, at }: StoredMiss, to: string): Cause | undefined {
   const ended = change.returned?.time ?? Infinity;
   const isSent = (each: StoryRecord): boolean => each.host === first.host && each.data.to === to && hasPayload(each);
   if (change.node !== first.host || ended < first.time || ended >= at.time) return undefined;
   return recordsIn(run, change.invoked, ended).some(isSent)
     ? undefined
-    : phrase("sent-nothing", { writer: first.host, host: to });
+    : { kind: "sent-nothing", writer: first.host, host: to };
 }
 
 function isBroken(record: StoryRecord, from: string, to: string): boolean {
@@ -220,7 +232,7 @@ function isBroken(record: StoryRecord, from: string, to: string): boolean {
 const LOOKS: ReadonlySet<string> = new Set<TraceKind>(["manifest-read", "epoch-followed"]);
 
 /** Explains a miss on a shared disk. The replica stores nothing, so what matters is which files it read, and when. */
-function fromFiles({ run, host, first, at, since }: StoredMiss, obstacles: Clue[], params: Message["params"]): Trail {
+function fromFiles({ run, host, first, at, since, name: change }: StoredMiss, obstacles: Clue[]): Trail {
   const past = recordsIn(run, 0, at.time);
   const own = past.filter((record) => record.host === host);
   const looked = own.findLast(({ data }) => LOOKS.has(data.kind));
@@ -233,14 +245,18 @@ function fromFiles({ run, host, first, at, since }: StoredMiss, obstacles: Clue[
     (record) => record.host === first.host && Number(record.data.flushed) >= Number(first.data.sequence),
   );
   const asked = own.findLast((record) => fileIn(record) !== undefined);
-  const checked = clueAt(
-    asked,
-    Weight.IMPORTANT,
-    asked && storyMessage("checks-file", { host, file: fileIn(asked) ?? "" }),
-  );
-  const trail = (kind: Parameters<typeof because>[0], ...clues: Clue[][]): Trail => ({
+  const checked = clueAt(asked, Weight.IMPORTANT, asked && { kind: "checks-file", host, file: fileIn(asked) ?? "" });
+  const about = { host, writer: first.host, change, age: since - first.time, file: String(misled?.data.file ?? "") };
+  const flushedAt = flushed?.time ?? Infinity;
+  const isShown: Partial<Record<OldFiles, boolean>> = {
+    "table-skipped": misled && run.trace.causalPast(at.event).has(misled.event),
+    cached: misled && misled.time - Number(misled.data.age) < flushedAt,
+    "older-files": flushedAt <= since,
+  };
+  const trail = (how: OldFiles, ...clues: Clue[][]): Trail => ({
     clues: [...clues.flat(), ...clueAt(looked?.data.files === "" ? undefined : looked, Weight.HELPFUL), ...obstacles],
-    ...because(kind, { ...params, age: since - first.time, file: String(misled?.data.file ?? "") }),
+    why: (isShown[how] ?? first.time <= since) ? { kind: "old-files", how, ...about } : undefined,
+    cause: { kind: how },
   });
   if (misled?.data.kind === "table-missing") return trail("table-skipped", clueAt(misled, Weight.ESSENTIAL));
   const hasLooked = own.some(
@@ -255,9 +271,9 @@ function fromFiles({ run, host, first, at, since }: StoredMiss, obstacles: Clue[
   // That a write is in no table yet explains nothing if the replica reads the log too.
   if (own.some((record) => fileIn(record)?.endsWith(".log") === true)) return trail("log-behind", checked);
   return trail(
-    (flushed?.time ?? Infinity) > (asked?.time ?? 0) ? "only-in-log" : "older-files",
+    flushedAt > (asked?.time ?? 0) ? "only-in-log" : "older-files",
     checked,
-    clueAt(flushed, Weight.IMPORTANT, storyMessage("in-table", { ...params, host: first.host })),
+    clueAt(flushed, Weight.IMPORTANT, { kind: "in-table", host: first.host, change }),
   );
 }
 

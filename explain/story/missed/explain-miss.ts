@@ -1,182 +1,180 @@
-/** Puts the cause of a missed change into words: who had it when it was promised, who lost it, and who went on without it. */
-import type { Message } from "../../../host/text/message.ts";
-import { findStepDown, findSuccessor, reignAt } from "../../facts/reigns.ts";
-import { joinSentences, storyMessage, type Trail } from "../clues.ts";
-import { describeGivingUp } from "../files/stored-change.ts";
+/** Chooses the one cause of a missed change, and states it between the promise and the takeover or answer that broke it. */
+import { arrivalBehind, chainBehind } from "../../facts/cause-chain.ts";
+import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { sendingOf } from "../../facts/exchanges.ts";
+import { writtenBy } from "../../facts/observations.ts";
+import { isDown } from "../../facts/outages.ts";
+import { reignAt, type Reign } from "../../facts/reigns.ts";
+import { contentAt, receivedAt } from "../arrival.ts";
+import type { Trail } from "../clues.ts";
+import type { Fact, FactOf } from "../fact.ts";
+import { showPath } from "../files/stored-change.ts";
+import { findBearing } from "../steps/stopped-messages.ts";
 import type { StoryCause } from "../story.ts";
-import type { MissCause } from "./find-cause.ts";
-import { isHeld, isLacked, listHoldings, type Answer, type CopyLoss, type Miss } from "./holdings.ts";
-import { describeHoldings, nameLeader, phrase } from "./words.ts";
-import { shownValues } from "../../../messages/shown-values.ts";
-import type { IdAfter } from "../../../messages/english.ts";
-
-/**
- * The size of a sentence is the number of the values that it states, which is the same in every language, and a constant
- * for the words around them. Sentences of the largest total size have about fifty words. The steps show the rest.
- */
-const SIZE = { ofSentence: 4, ofWhy: 32 };
-
-/** The order in which sentences get the room. A "reason" names a cause even if the holdings alone show none. */
-const NEEDS = ["frame", "reason", "detail"] as const;
-
-/** A sentence that may become a part of "Why". */
-export interface Remark {
-  readonly message: Message;
-  readonly need: (typeof NEEDS)[number];
-}
-
-/** What only the source of the holdings knows: of the promise, and of the takeover or the answer. */
-export interface Remarks {
-  readonly ofPromise?: readonly Remark[];
-  readonly ofTurn?: readonly Remark[];
-}
+import type { ToldRun } from "../told-run.ts";
+import type { Cause, Had, Heard, Holders, Outcome } from "./facts.ts";
+import { isReplicated, type MissCause } from "./find-cause.ts";
+import { HOLDING_STATES, isHeld, isLacked, listHoldings, type Holding, type Miss } from "./holdings.ts";
+import { findDeposed, leadOf, listSupport, readVote } from "./takeovers.ts";
 
 export interface Conclusion {
-  readonly sentences: readonly Message[];
-  /** Whether they say where things went wrong, and not only what was seen and ruled out. */
+  readonly fact: Fact | undefined;
+  /** Whether the fact says where things went wrong, and not only what was seen. */
   readonly isCause: boolean;
   readonly cause?: StoryCause;
-  /** The parameters by which pictures find the change and the decisive node. */
-  readonly params?: Message["params"];
 }
 
-export function remark(need: Remark["need"], ...messages: readonly (Message | undefined)[]): Remark[] {
-  return messages.flatMap((message) => (message === undefined ? [] : { message, need }));
+/** What only the source of the holdings knows of the decisive node. */
+interface Insight {
+  readonly cause?: Cause | undefined;
+  readonly heard?: Heard | undefined;
 }
 
-/** Returns the sentences that fit into a "Why", in their order. The frame and the first reason are never left out. */
-export function selectSentences(remarks: readonly Remark[]): Message[] {
-  const decisive = remarks.find(({ need }) => need === "reason");
-  const kept = new Set<Remark>();
-  let room = SIZE.ofWhy;
-  for (const each of remarks.toSorted((a, b) => NEEDS.indexOf(a.need) - NEEDS.indexOf(b.need))) {
-    room -= SIZE.ofSentence + shownValues(each.message).length;
-    if (room >= 0 || each.need === "frame" || each === decisive) kept.add(each);
-  }
-  return remarks.filter((each) => kept.has(each)).map(({ message }) => message);
-}
+type Explanation = Pick<FactOf<"missed">, "cause" | "outcome">;
 
-export function explainMiss(miss: Miss, cause: MissCause, { ofPromise = [], ofTurn = [] }: Remarks): Conclusion {
-  const { holdings, promise, promisedBy, answer } = miss;
-  const { kind, isShownEarly, holding, turn, leader } = cause;
-  const ofReader = [...(leader || miss.isCompared ? [] : describeRole(miss, answer, "answered")), ...ofTurn];
-  const hasReason = ofReader.some(({ need }) => need === "reason");
-  const isCause = kind !== "read-unexplained" || hasReason;
-  const sentences = selectSentences([
-    ...remark("frame", describePromise(miss, cause)),
-    ...(promisedBy === "applied" ? [] : describeRole(miss, promise, promisedBy)),
-    ...ofPromise,
-    ...describeLosses(miss, cause),
-    ...describeTurn(miss, cause, hasReason),
-    ...ofReader,
-  ]);
-  const isRuledOut = !isCause && (holding.state === "synced" || holding.state === "unsynced");
+export function explainMiss(miss: Miss, found: MissCause, insight: Insight): Conclusion {
+  const { run, holdings, promise, promisedBy } = miss;
+  const { kind, isShownEarly, holding, turn, leader } = found;
+  const { cause, outcome } = leader
+    ? explainTakeover(miss, found, leader, insight)
+    : explainAnswer(miss, found, insight);
+  // The cause says itself what these stores had at the promise.
+  const isTold = ({ host, state }: Holding): boolean =>
+    cause?.kind === "copies-lost"
+      ? cause.when === "earlier" && state === "lost" && cause.hosts.includes(host)
+      : cause?.kind === "not-kept" && host === holding.host;
+  const all = listHoldings(holdings, promise.reply);
+  const holders: Holders = {
+    kind: "holders",
+    host: promise.host,
+    change: holdings.name,
+    when: isShownEarly ? "shown-early" : promisedBy,
+    groups: groupHoldings(run, all.every(isTold) ? all : all.filter((each) => !isTold(each)), promise.reply),
+    evidence: [promise.reply.index],
+  };
   return {
-    sentences: isRuledOut ? [...sentences, phrase("ruled-out", { host: holding.host })] : sentences,
-    isCause,
+    fact: { kind: "missed", promise: holders, cause, outcome, evidence: [turn.index] },
+    isCause: kind !== "read-unexplained" || cause !== undefined,
     cause: { kind, ...(isShownEarly && { isShownEarly }) },
-    params: { ...holdings.name.params, operation: holdings.change.index, host: holding.host, turnRecord: turn.index },
   };
 }
 
-/** Makes the sentences the "Why" of a trail, or else one fact, because a terminal that lacks room keeps only the first. */
-export function toWhy({ sentences, isCause, cause, params }: Conclusion): Omit<Trail, "clues"> {
-  if (sentences.length === 0) return { why: undefined };
-  const joined = joinSentences(sentences);
-  return isCause
-    ? { why: storyMessage("why-held", params, { sentences: joined }), cause, isRead: true }
-    : { why: undefined, facts: [joined] };
+export function toWhy({ fact, isCause, cause }: Conclusion): Omit<Trail, "clues"> {
+  if (fact === undefined) return { why: undefined };
+  return isCause ? { why: fact, cause } : { why: undefined, facts: [fact] };
 }
 
-function describePromise({ run, holdings, promise, promisedBy }: Miss, { isShownEarly }: MissCause): Message {
-  const holders = describeHoldings(run, listHoldings(holdings, promise.reply), promise.reply);
-  if (holders === undefined) return phrase("holders-unknown", {}, { change: holdings.name });
-  const params = { host: promise.host, replyRecord: promise.reply.index };
-  return phrase(`when-${isShownEarly ? "shown-early" : promisedBy}`, params, { change: holdings.name, holders });
-}
-
-/** Says that a node answered as a replaced leader, or after it had given up the lead in which it got the request. */
-function describeRole({ holdings: { reigns } }: Miss, given: Answer, verb: "acknowledged" | "returned" | "answered") {
-  const { host, request, answer } = given;
-  const [former, reign] = [reignAt(reigns, host, request), reignAt(reigns, host, answer)];
-  const [successor, act] = [findSuccessor(reigns, given), phrase(`act-${verb}`)];
-  if (reign !== undefined && successor !== undefined) {
-    const params = { host, successor: successor.host, age: answer.time - successor.begin.time };
-    return remark(
-      "reason",
-      phrase("as-replaced", params, { act, leader: nameLeader(reign), next: nameLeader(successor) }),
-    );
-  }
-  if (former === undefined || former === reign) return [];
-  const leader = nameLeader(former);
-  if (reign !== undefined)
-    return remark("reason", phrase("in-later-lead", { host }, { act, leader, next: nameLeader(reign) }));
-  const stepDown = findStepDown(former);
-  return remark(
-    "reason",
-    stepDown && phrase("after-stepping-down", { host, age: answer.time - stepDown.time }, { act, leader }),
+/** Groups the stores by what they had at a record, and by whether they were down. */
+export function groupHoldings({ trace }: ToldRun, holdings: readonly Holding[], { index }: StoryRecord): Had[] {
+  const outages = trace.records.slice(0, index).filter((each) => isDown(each) || is(each, "host-started"));
+  const wasDown = (host: string): boolean =>
+    outages
+      .filter((each) => each.host === host)
+      .slice(-1)
+      .some(isDown);
+  return HOLDING_STATES.flatMap((state) =>
+    [false, true].flatMap((down): Had | [] => {
+      const hosts = holdings.flatMap((each) => (each.state === state && wasDown(each.host) === down ? each.host : []));
+      return hosts.length === 0 ? [] : { kind: "had", hosts, state, isDown: down };
+    }),
   );
 }
 
-/** Tells the losses that the result needs: before a takeover those of any store, and otherwise that of the decisive one. */
-function describeLosses({ run, holdings, promise }: Miss, { losers, holding, leader }: MissCause): Remark[] {
-  // The first sentence has said what a store had at the promise, so a loss must say what the store has done since.
-  const chooseWords = (host: string, { stage }: CopyLoss): IdAfter<"story-cluster-"> => {
-    const before = holdings.at(host, promise.reply);
-    if (isLacked(before)) return "got-and-lost";
-    return before.state === "unwritten" && (stage === "unsynced" || stage === "synced")
-      ? "wrote-and-lost"
-      : "lost-later";
-  };
-  const losses = losers.flatMap(({ host, loss }) =>
-    loss && (leader || host === holding.host) ? { host, later: chooseWords(host, loss), ...loss } : [],
-  );
-  const isAlike = (one: (typeof losses)[number], other: typeof one): boolean =>
-    one.time === other.time && one.how === other.how && one.stage === other.stage && one.later === other.later;
-  return losses
-    .filter((loss) => losses.find((other) => isAlike(loss, other)) === loss)
-    .sort((one, other) => one.time - other.time)
-    .flatMap((loss, place) => {
-      const { record, time, how, stage, later } = loss;
-      const hosts = losses.filter((other) => isAlike(loss, other)).map(({ host }) => host);
-      const isCrash = how === "power" || how === "exit" || how === "restart";
-      const isStaged = isCrash && (stage === "synced" || stage === "unsynced" || stage === "unwritten");
-      const parts = {
-        crash: phrase(`crash-${how}`, how === "file-call" ? describeGivingUp(run, record) : {}),
-        stage: phrase(isStaged ? `stage-${stage}` : "stage-unknown"),
-      };
-      const age = time - promise.reply.time;
-      const message = phrase(age > 0 ? later : "lost-earlier", { hosts: hosts.join(", "), age }, parts);
-      if (leader === undefined) return remark("frame", message);
-      return remark(place === 0 || hosts.includes(holding.host) ? "reason" : "detail", message);
-    });
+function explainTakeover(miss: Miss, found: MissCause, leader: Reign, insight: Insight): Explanation {
+  const { holdings, promise } = miss;
+  const { host, begin } = leader;
+  const isBeforePromise = begin.index < promise.answer.index;
+  // A copy that a store got only after the promise is none on which that has relied.
+  const relied = found.losers.filter((each) => timeLoss(miss, each) !== "got-later");
+  const deposed = isBeforePromise || !isReplicated(holdings, promise.reply) ? findPromiser(miss) : undefined;
+  const own = relied.find((each) => each.host === host);
+  const cause =
+    findVotes(miss, leader) ??
+    describeLoss(miss, own, relied) ??
+    deposed ??
+    insight.cause ??
+    describeLoss(miss, relied[0], relied);
+  return { cause, outcome: [{ kind: "led-without", host, leader: leadOf(leader), isBeforePromise }] };
 }
 
-/** @param hasReason whether another sentence says why the node has answered as it did */
-function describeTurn({ run, holdings, promise, isCompared }: Miss, cause: MissCause, hasReason: boolean): Remark[] {
-  const { kind, holding, leader } = cause;
-  const { host, state, instead } = holding;
-  if (leader !== undefined) {
-    const { begin } = leader;
-    const isLater = begin.index > promise.answer.index;
-    const holders = isLater ? describeHoldings(run, listHoldings(holdings, begin).filter(isHeld), begin) : undefined;
-    const id = isLater ? "took-over-without" : "had-taken-over-without";
-    return [
-      // The sentence about the replaced leader's role has already told a takeover that came before the change.
-      ...remark(
-        begin.time < holdings.change.invoked ? "detail" : "frame",
-        phrase(id, { host }, { leader: nameLeader(leader) }),
-      ),
-      ...remark("detail", holders && phrase("at-that-time", {}, { holders })),
-    ];
-  }
-  if (instead !== undefined) return remark("frame", phrase("had-older", { host, old: instead }));
-  if (state === "unknown" || state === "overtaken" || kind === "lost-before-reply") return [];
-  const parts = { state: phrase(kind === "read-unapplied" ? "had-only-logged" : `had-${state}`) };
-  if (isCompared === true) return remark("frame", phrase("compared", { host }, parts));
-  if (state === "lost") return [];
-  // Bytes in a file do not show that a node still uses them, so they must not contradict a known reason.
-  if (kind === "read-unexplained") return hasReason ? [] : remark("frame", phrase("answered-despite", { host }, parts));
-  const isKnown = hasReason && kind === "read-without" && holdings.at(host, promise.reply).state === state;
-  return isKnown ? [] : remark("frame", phrase("answered", { host }, parts));
+function explainAnswer(miss: Miss, { kind, holding }: MissCause, insight: Insight): Explanation {
+  const { holdings, promise, answer, isCompared = false } = miss;
+  const { host, state, instead, isOnlyLogged } = holding;
+  const [loss, promiser] = [describeLoss(miss, holding, [holding]), findPromiser(miss)];
+  if (kind === "lost-before-reply") return { cause: loss, outcome: promiser ? [promiser] : [] };
+  if (instead !== undefined) return { cause: { kind: "overwritten", host, old: instead }, outcome: [] };
+  const shown: Outcome = { kind: "shown-without", host, state: isOnlyLogged ? "only-logged" : state, isCompared };
+  if (insight.cause) return { cause: insight.cause, outcome: insight.cause.kind === "skipped" ? [shown] : [] };
+  if (loss) return { cause: loss, outcome: holdings.stores.length > 1 && !isCompared ? [shown] : [] };
+  if (isCompared) return { cause: undefined, outcome: [shown] };
+  // A lag does not explain a change that is still missing at the end of a run.
+  const [heard, early] = miss.isLasting ? [] : [insight.heard, findNewLeader(miss)];
+  const reader = findDeposed(holdings.reigns, answer, "answered");
+  if (reader) return { cause: reader, outcome: heard ? [heard] : [] };
+  if (promiser && isLacked(holding) && !isReplicated(holdings, promise.reply))
+    return { cause: promiser, outcome: [shown] };
+  return { cause: undefined, outcome: [shown, early ?? heard ?? []].flat() };
+}
+
+function findPromiser({ holdings, promise, promisedBy }: Miss) {
+  return promisedBy === "applied" ? undefined : findDeposed(holdings.reigns, promise, promisedBy);
+}
+
+/** A leader is new until it has completed a change of its own. */
+function findNewLeader({ run, holdings, answer: { host, request, answer } }: Miss): Outcome | undefined {
+  const begun = reignAt(holdings.reigns, host, answer)?.begin.time ?? -1;
+  const hasChanged = run.operations.some(
+    ({ readOnly, outcome, invoked, completed }) =>
+      !readOnly && outcome === "ok" && invoked > begun && completed < request.time,
+  );
+  return begun > holdings.change.invoked && !hasChanged
+    ? { kind: "new-leader", host, age: answer.time - begun }
+    : undefined;
+}
+
+/** A protocol need not protect a change that only a minority had at its promise, so the votes are then not the cause. */
+function findVotes({ run, holdings, promise }: Miss, leader: Reign): Cause | undefined {
+  const { host, begin } = leader;
+  if (2 * listHoldings(holdings, promise.reply).filter(isHeld).length <= holdings.stores.length) return undefined;
+  const votes = listSupport(run, leader).flatMap((vote) => {
+    const sent = sendingOf(run, vote);
+    const request = arrivalBehind(run.trace, sent);
+    const isGranted = readVote(run, vote) ?? vote === arrivalBehind(run.trace, begin);
+    const isOfHolder = holdings.stores.includes(sent.host) && isHeld(holdings.at(sent.host, sent));
+    return isGranted && isOfHolder && request?.data.from === host ? request : [];
+  });
+  const senders = [...new Set(votes.map((request) => request.host))];
+  return votes[0] && { kind: "voted", host, senders, request: contentAt(run, votes[0]) };
+}
+
+function timeLoss({ holdings, promise: { reply } }: Miss, { host, loss }: Holding): FactOf<"copies-lost">["when"] {
+  if ((loss?.time ?? 0) <= reply.time) return "earlier";
+  return isLacked(holdings.at(host, reply)) ? "got-later" : "later";
+}
+
+/** Returns the loss of one store, which names those of `others` that have lost their copies in the same way. */
+function describeLoss(miss: Miss, first: Holding | undefined, others: readonly Holding[]): Cause | undefined {
+  if (first?.loss === undefined) return undefined;
+  const [{ how, stage, record }, when] = [first.loss, timeLoss(miss, first)];
+  const isAlike = (each: Holding): boolean =>
+    each.loss?.how === how && each.loss.stage === stage && timeLoss(miss, each) === when;
+  const hosts = (how === "file-call" ? [first] : others.filter(isAlike)).map(({ host }) => host);
+  const path = how === "file-call" ? showPath(miss.run, record.data.to ?? record.data.path) : "";
+  return { kind: "copies-lost", hosts, when, how, stage, path };
+}
+
+/**
+ * Finds the message that brought a node of a model the change which it did not keep. A node that only lags may rightly
+ * refuse such a message, so the promise must have relied on it, or the change must be missing for good.
+ */
+export function findUnkept(miss: Miss, { holding: { host, state }, turn, leader }: MissCause): Cause | undefined {
+  const { run, holdings, promise } = miss;
+  if (state !== "unstored" && state !== "unapplied") return undefined;
+  const sought = { key: holdings.name.key, value: writtenBy(holdings.change) };
+  const receipts = recordsIn(run, holdings.change.invoked, turn.time)
+    .filter((each) => each.host === host && isHeard(each) && holdings.stores.includes(each.data.from))
+    .filter((each) => findBearing(run, each, sought) === "carries");
+  const relied = chainBehind(run.trace, promise.answer).find((each) => receipts.includes(each));
+  const receipt = relied ?? (leader === undefined && miss.isLasting ? receipts.at(-1) : undefined);
+  return receipt && { kind: "not-kept", event: receivedAt(run, receipt), state };
 }

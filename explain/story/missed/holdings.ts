@@ -1,9 +1,9 @@
 /** The one question from which a missing or outdated value is explained: who held a change when? */
-import type { Message } from "../../../host/text/message.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import type { Reign } from "../../facts/reigns.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { Change } from "../fact.ts";
 
 /** "received" and "applied" say nothing about a store's files, whereas "unwritten" says that they lack the change. */
 const HELD = ["synced", "unsynced", "unwritten", "received", "applied"] as const;
@@ -19,9 +19,9 @@ const HELD = ["synced", "unsynced", "unwritten", "received", "applied"] as const
 const LACKED = ["replaced", "lost", "ignored", "passed", "seen", "pending", "unapplied", "unstored", "none"] as const;
 
 /** "overtaken" means that the store has a later change of the key in its place, and so lacks nothing. */
-export const KNOWN_STATES = [...HELD, "overtaken", ...LACKED] as const;
+export const HOLDING_STATES = [...HELD, "overtaken", ...LACKED, "unknown"] as const;
 
-export type HoldingState = (typeof KNOWN_STATES)[number] | "unknown";
+export type HoldingState = (typeof HOLDING_STATES)[number];
 
 export interface CopyLoss {
   /** The record that shows the loss, or one next to it if it has left none. */
@@ -47,8 +47,8 @@ export interface Holding {
 /** A source of facts: the samples of a model, the versions that its trace shows, or the bytes of real servers. */
 export interface Holdings {
   readonly change: RecordedOperation;
-  /** What sentences call the change. */
-  readonly name: Message;
+  /** What facts call the change. */
+  readonly name: Change;
   readonly stores: readonly string[];
   readonly reigns: readonly Reign[];
   at(host: string, record: StoryRecord): Holding;
@@ -77,6 +77,12 @@ export interface Miss {
   readonly shownAt: StoryRecord;
   /** Present if a comparison of replicas shows the state, and not a read. */
   readonly isCompared?: boolean;
+  /** Whether the change is still missing at the end of the run. */
+  readonly isLasting: boolean;
+}
+
+export function isLasting({ by, laterValues }: RecordedOperation): boolean {
+  return by === "verifier" && !laterValues?.length;
 }
 
 export function isHeld({ state }: Holding): boolean {

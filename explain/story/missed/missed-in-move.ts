@@ -1,11 +1,11 @@
-import { because, clueAt, Weight, type Trail } from "../clues.ts";
+import { clueAt, Weight, type Trail } from "../clues.ts";
 import { namesKey, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { includes, replicaOf, type Lineage, type Version } from "../../facts/lineage.ts";
 import { arrivalsOf, commandsIn, moveClues } from "../steps/shard-steps.ts";
 import { holdingClue } from "../steps/value-clues.ts";
-import type { Message } from "../../../host/text/message.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { Change, FactOf } from "../fact.ts";
 
 /** Explains a miss by the moves of its key between groups: one left the change behind, or a former owner answered. */
 export function missedInMove(miss: StoredMiss): Trail | undefined {
@@ -25,7 +25,7 @@ function explainLossInMove(
   commands: readonly StoryRecord[],
   arrival: StoryRecord,
 ): Trail | undefined {
-  const { lineage, change, first, params } = miss;
+  const { lineage, change, first } = miss;
   const { group: other, procedure } = arrival.data;
   const steps = commands.filter(({ data }) => data.procedure === procedure);
   const group = steps.find(({ data }) => data.kind === "shard-track")?.data.group;
@@ -44,6 +44,8 @@ function explainLossInMove(
     ({ how, record }) => how === "copied" && record.index < Math.min(miss.at.index, nextMove(commands, arrival)),
   );
   if (copy !== undefined && includes(copy.version, change)) return undefined;
+  const last = received.findLast(({ record }) => record.index < arrival.index);
+  const hasArrived = last !== undefined && includes(last.version, change);
   const isOverwritten = copy !== undefined && includes(copy.before, change);
   return {
     clues: [
@@ -56,13 +58,21 @@ function explainLossInMove(
       { record: arrival, weight: Weight.IMPORTANT },
       ...moveClues(commands, arrival),
     ],
-    ...because("copy-missing", {
-      ...params,
-      group: String(group),
-      other: String(other),
-      arrivalRecord: arrival.index,
-    }),
+    ...blameGroup(hasArrived ? undefined : "copy-missing", miss, group, other),
   };
+}
+
+/** @param how undefined if the run does not show that the groups are the cause */
+function blameGroup(
+  how: FactOf<"wrong-group">["how"] | undefined,
+  { host, name: change }: Pick<StoredMiss, "host" | "name">,
+  group: unknown,
+  other: unknown,
+): Omit<Trail, "clues"> {
+  const groups = { group: String(group), otherGroup: String(other) };
+  return how
+    ? { why: { kind: "wrong-group", how, host, change, ...groups }, cause: { kind: how } }
+    : { why: undefined };
 }
 
 /** Returns the index of the record at which a group next begins to receive a range. */
@@ -73,7 +83,7 @@ function nextMove(commands: readonly StoryRecord[], { index, data }: StoryRecord
 }
 
 function explainFormerOwner(
-  { run, lineage, first, host, shown, since, at, params }: StoredMiss,
+  { run, lineage, change, first, host, shown, since, at, name }: StoredMiss,
   commands: readonly StoryRecord[],
   arrivals: readonly StoryRecord[],
 ): Trail | undefined {
@@ -93,6 +103,7 @@ function explainFormerOwner(
       data.owner !== data.group &&
       arrivals.some((each) => each.data.procedure === data.procedure),
   );
+  const isStored = lineage.holdings.some((each) => each.group === owner && includes(each.version, change));
   const cleared = lineage.holdings.findLast(
     (each) => each.host === host && each.group === asked && each.record.index < at.index,
   );
@@ -106,11 +117,7 @@ function explainFormerOwner(
         Weight.IMPORTANT,
       ),
     ],
-    ...because(gone === undefined ? "other-group" : "old-owner", {
-      ...params,
-      group: String(owner),
-      other: asked,
-    }),
+    ...blameGroup(gone ? "old-owner" : isStored ? "other-group" : undefined, { host, name }, owner, asked),
   };
 }
 
@@ -124,8 +131,6 @@ export interface VersionMiss {
   readonly shown: Version;
   /** The record in which it shows the version. */
   readonly at: StoryRecord;
-  /** The sending of the answer, if a read shows it. */
-  readonly reply?: StoryRecord | undefined;
   /** True time from which on it should have had the change: when the read began, or when replicas were compared. */
   readonly since: number;
 }
@@ -135,6 +140,6 @@ export interface StoredMiss extends VersionMiss {
   readonly run: ToldRun;
   /** Where the change was stored first. */
   readonly first: StoryRecord;
-  /** The parameters that all sentences share. */
-  readonly params: Message["params"];
+  /** The change, with the value that it gave its key. */
+  readonly name: Change;
 }

@@ -6,21 +6,21 @@ import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { listModelReigns } from "../../facts/reigns.ts";
-import type { Trail } from "../clues.ts";
+import { toChange, type Trail } from "../clues.ts";
 import {
   exchangeOf,
   listSenders,
-  nameWrite,
   hasUnknownCopies,
   recordWrite,
   writesUntil,
   type RecordedWrite,
 } from "../copies/record-write.ts";
 import type { ToldRun } from "../told-run.ts";
-import { explainMiss, remark, toWhy } from "./explain-miss.ts";
+import { explainMiss, findUnkept, toWhy } from "./explain-miss.ts";
 import { findCause } from "./find-cause.ts";
-import type { Answer, CopyLoss, Holding, Holdings, Miss } from "./holdings.ts";
-import { copyClues, listTurns } from "./sampled-steps.ts";
+import { isLasting, type CopyLoss, type Holding, type Holdings, type Miss } from "./holdings.ts";
+import { copyClues, listTurns, type Delivered } from "./sampled-steps.ts";
+import { findAnswer } from "./answers.ts";
 
 /** A read lacks a write that was acknowledged, or that an earlier read, the witness, had returned. */
 export interface MissedWrite {
@@ -34,42 +34,49 @@ export async function followSamples(run: ToldRun, missed: MissedWrite): Promise<
   const { read, write } = missed;
   if (write.key === undefined || writtenBy(write) === undefined || write.by === "preparation") return undefined;
   const witness = write.outcome === "ok" && write.completed <= read.invoked ? undefined : missed.witness;
-  const [promise, answer] = [exchangeOf(run, witness ?? write), exchangeOf(run, read)];
+  const [promised, answered] = [exchangeOf(run, witness ?? write), exchangeOf(run, read)];
   // That a node asked nobody would suggest a lag, which does not explain a change that is still missing at the end.
-  const isLasting = read.by === "verifier" && !read.laterValues?.length;
-  const senders = answer === undefined || isLasting ? [] : listSenders(run, answer);
-  const unknown = { clues: [], why: undefined, facts: senders };
+  const unknown = { clues: [], why: undefined, facts: answered && !isLasting(read) ? listSenders(run, answered) : [] };
   if (hasUnknownCopies(run, write)) return unknown;
-  if (!promise || !answer || promise.end.index > answer.end.index) return undefined;
-  const recorded = await recordWrite(run, write, { end: answer.end, hosts: [promise.node, answer.node] });
+  if (!promised || !answered || promised.end.index > answered.end.index) return undefined;
+  const recorded = await recordWrite(run, write, { end: answered.end, hosts: [promised.node, answered.node] });
   if (typeof recorded !== "object") return recorded && unknown;
   const { record, group } = recorded;
+  const leads = ({ host, event }: StoryRecord): boolean => copyAt(record, host, event).leads;
+  const decide = (exchange: Exchange): Delivered => ({
+    ...findAnswer(run, exchange, leads, ({ data }) => data.aboutKey === record.key),
+    end: exchange.end,
+  });
+  const [promise, answer] = [decide(promised), decide(answered)];
   // A node that gets the read before it has opened its files may or may not have a copy.
-  if (copyAt(record, answer.node, answer.arrival.event).copy === "unknown") return undefined;
-  const demotions = record.changes.filter(({ leads }) => !leads);
+  if (copyAt(record, answer.host, answer.request.event).copy === "unknown") return undefined;
+  const demotions = record.changes.filter((each) => !each.leads);
   const holdings: Holdings = {
     change: write,
-    name: { id: String(nameWrite(record)["missed"]), params: nameWrite(record) },
+    name: toChange(record),
     stores: record.nodes,
     reigns: listModelReigns(run.trace.records, group, demotions),
     at: (host, { event }) => findHolding(run, missed, recorded, copyAt(record, host, event)),
   };
   const promisedBy = witness === undefined ? "acknowledged" : "returned";
-  const exchanges = { promise: toAnswer(promise), answer: toAnswer(answer), shownAt: answer.arrival };
-  const miss: Miss = { run, holdings, promisedBy, ...exchanges };
+  const miss: Miss = {
+    run,
+    holdings,
+    promisedBy,
+    promise,
+    answer,
+    shownAt: answer.request,
+    isLasting: isLasting(read),
+  };
   const cause = findCause(miss);
-  const ofTurn = cause.leader === undefined && cause.losers.length === 0 ? remark("detail", ...senders) : [];
+  const [heard] = listSenders(run, { node: answer.host, arrival: answer.request, reply: answer.answer });
   const followed = { record, group, read, holdings, promise, answer, takeover: cause.leader?.begin };
   return {
-    ...toWhy(explainMiss(miss, cause, { ofTurn })),
+    ...toWhy(explainMiss(miss, cause, { cause: findUnkept(miss, cause), heard })),
     clues: copyClues(run, followed),
     copies: record,
     turns: listTurns(followed),
   };
-}
-
-export function toAnswer({ node, arrival, reply }: Exchange): Answer {
-  return { host: node, request: arrival, answer: reply, reply };
 }
 
 function findHolding(run: ToldRun, { read, write }: MissedWrite, recorded: RecordedWrite, own: CopyChange): Holding {

@@ -1,20 +1,21 @@
 /** Chooses the steps beside the lifelines. The lifelines show each node's true state also where a step is left out. */
-import type { Message } from "../../../host/text/message.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/copy-record.ts";
 import { routineDecisionsOf } from "../../facts/routine-decisions.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";
-import { clueAt, eventAt, stepAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, eventAt, stepAt, toChange, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { resumesEpoch } from "../../facts/leaders.ts";
 import { findStoppedMessages, stoppedClue } from "../steps/stopped-messages.ts";
-import { isService } from "../../facts/traffic.ts";
 import type { ToldRun } from "../told-run.ts";
-import type { Exchange } from "../../facts/exchanges.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { nameWrite } from "../copies/record-write.ts";
 import { isReplicated } from "./find-cause.ts";
-import type { Holdings } from "./holdings.ts";
+import type { Answer, Holdings } from "./holdings.ts";
+import type { Fact } from "../fact.ts";
+import type { Reign } from "../../facts/reigns.ts";
+import { takeoverOf } from "./takeovers.ts";
+
+/** An answer, with the record in which its client gets it. */
+export type Delivered = Answer & { readonly end: StoryRecord };
 
 /** A missed write with the complete record of its copies. */
 interface FollowedCopies {
@@ -23,14 +24,14 @@ interface FollowedCopies {
   readonly read: RecordedOperation;
   readonly holdings: Holdings;
   /** The acknowledgement, or else the answer of an earlier read. */
-  readonly promise: Exchange;
-  readonly answer: Exchange;
+  readonly promise: Delivered;
+  readonly answer: Delivered;
   /** The takeover without the write. */
   readonly takeover: StoryRecord | undefined;
 }
 
 /** The changes in which a node itself gives up its copy. */
-const DROPS: ReadonlySet<string> = new Set(["lost-truncation", "lost-new-data", "lost-removal", "replaces"]);
+const DROPS: ReadonlySet<CopyChange["lostBy"]> = new Set(["truncation", "new-data", "removal"] as const);
 
 /** A reply that takes longer than this many nanoseconds to reach its client gets a step of its own. */
 const MAX_PROMPT_REPLY = 20_000_000;
@@ -39,12 +40,11 @@ const MAX_PROMPT_REPLY = 20_000_000;
 export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   const { record, holdings, promise, answer, takeover, group } = followed;
   const takeovers = holdings.reigns.map(({ begin }) => begin).filter(({ index }) => index < answer.reply.index);
-  const params = nameWrite(record);
-  const stated = (at: StoryRecord, message: Message, weight: number = Weight.ESSENTIAL) => stepAt(at, weight, message);
-  const describeTakeover = (at: StoryRecord): Message =>
-    resumesEpoch(at, takeovers)
-      ? storyMessage("copies-resumes", { host: at.host, epoch: Number(at.data.epoch) })
-      : eventAt(at);
+  const stated = (at: StoryRecord, fact: Fact, weight: number = Weight.ESSENTIAL) => stepAt(at, weight, fact);
+  const describeTakeover = (at: StoryRecord): Fact => {
+    const reign = holdings.reigns.find(({ begin }) => begin === at) as Reign;
+    return takeoverOf(holdings.reigns, reign, at === takeover ? holdings.name : undefined);
+  };
   // What follows the first takeover without a copy only spreads the loss.
   const last = Math.max(takeover?.event ?? answer.reply.event, promise.reply.event);
   const changes = changeClues(run, followed, last);
@@ -65,7 +65,7 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   // A client learns of a reply later. If the copies change meanwhile, the moment that the facts count needs a step.
   const changesBetween = (from: StoryRecord, to: StoryRecord): boolean =>
     record.changes.some(({ event }) => event > from.event && event <= to.event);
-  const lacking = takeover?.host ?? answer.node;
+  const lacking = takeover?.host ?? answer.host;
   // A truncation before the acknowledgement cannot have taken a copy on which that relied.
   const isLater = ({ index }: StoryRecord): boolean => index > promise.reply.index;
   const weigh = (each: StoryRecord): number => (isLater(each) ? Weight.ESSENTIAL : Weight.HELPFUL);
@@ -74,12 +74,12 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
     each === former || each === takeovers.at(-1) ? Weight.ESSENTIAL : Weight.HELPFUL;
   const turns = [...cuts.filter(isLater).slice(0, 2), ...(takeover ? [takeover] : [])];
   return [
-    ...(takeover ? [stated(takeover, storyMessage("without", params, { event: describeTakeover(takeover) }))] : []),
+    ...(takeover ? [stated(takeover, describeTakeover(takeover))] : []),
     ...(changesBetween(promise.reply, promise.end) || promise.end.time - promise.reply.time > MAX_PROMPT_REPLY
-      ? [stated(promise.reply, storyMessage("copies-replies", { host: promise.node, client: promise.end.host }))]
+      ? [stated(promise.reply, { kind: "sends-answer", host: promise.reply.host, client: promise.end.host })]
       : []),
-    ...(!takeover && changesBetween(answer.arrival, answer.end)
-      ? [stated(answer.arrival, storyMessage("copies-read-arrives", { host: answer.node, client: answer.end.host }))]
+    ...(!takeover && changesBetween(answer.request, answer.end)
+      ? [stated(answer.request, { kind: "read-arrives", host: answer.host, client: answer.end.host })]
       : []),
     ...changes,
     ...untold.map((each) => ({ ...stated(each, eventAt(each), weigh(each)), act: each })),
@@ -90,7 +90,7 @@ export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
       ? []
       : stoppedClue(
           run,
-          findStoppedMessages(run, promise.arrival, lacking, (takeover ?? answer.arrival).time),
+          findStoppedMessages(run, promise.request, lacking, (takeover ?? answer.request).time),
           record,
         )),
   ];
@@ -138,7 +138,7 @@ function decisionClues(run: ToldRun, { nodes }: CopyRecord, turns: readonly Stor
  * A node that logs, syncs and applies the write between two moments that the facts count gets one step for all of it.
  */
 function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: FollowedCopies, last: number): Clue[] {
-  const counted = [promise.reply.event, answer.arrival.event, last];
+  const counted = [promise.reply.event, answer.request.event, last];
   return record.nodes.flatMap((host) => {
     const own = record.changes.filter((each) => each.host === host && each.event <= answer.end.event);
     const told = own.flatMap((change) => {
@@ -157,7 +157,7 @@ function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: 
       if (
         at === undefined ||
         (kind === "has" && isMerged) ||
-        (event > last && change.lostBy === undefined && host !== answer.node && !isLastCopy)
+        (event > last && change.lostBy === undefined && host !== answer.host && !isLastCopy)
       )
         return [];
       const isRepeated = kind === "has" && told[place - 1]?.kind === "has" && event > promise.reply.event;
@@ -168,25 +168,20 @@ function changeClues(run: ToldRun, { record, promise, answer, read, takeover }: 
         host,
         observed: change,
         weight: isLastCopy ? Weight.FIRST : weight,
-        message: describeChange(record, change, kind),
-        act: DROPS.has(kind) ? change : undefined,
+        fact:
+          kind === "replaces"
+            ? { kind: "has-other", host, key: record.key, old: change.current ?? NOTHING }
+            : describeChange(record, change),
+        act: kind === "replaces" || DROPS.has(change.lostBy) ? change : undefined,
       };
     });
   });
 }
 
-export function describeChange(
-  record: CopyRecord,
-  change: CopyChange,
-  kind: NonNullable<ReturnType<typeof classifyChange>>,
-): Message {
-  const { host, entry = 0, storedAs, current, copy } = change;
-  const params = { ...nameWrite(record), host, entry, name: storedAs ?? "", old: current ?? NOTHING };
-  if (kind === "has" && isService(host)) return storyMessage("copies-uploaded", params);
-  const inDatabase = storedAs === undefined ? "wal" : storedAs === record.key ? "database" : "own-key";
-  const where = storyMessage(`copies-in-${entry === 0 ? inDatabase : "log"}`);
-  const id = kind === "has" && entry > 0 && storedAs !== undefined ? "applied" : kind;
-  return storyMessage(`copies-${id}`, params, { where, state: storyMessage(`copies-state-${copy}`) });
+/** Returns that a node has lost its copy in a change, or else where it has it. */
+export function describeChange(record: CopyRecord, { host, copy, entry, storedAs, lostBy: how }: CopyChange): Fact {
+  const change = toChange(record);
+  return how ? { kind: "lost", host, change, how } : { kind: "has-copy", host, change, copy, entry, storedAs };
 }
 
 /** Whether a node loses or overwrites its copy in this change, and no other node may still have a copy. */
@@ -202,7 +197,7 @@ function mayHaveCopy(change: CopyChange): boolean {
 }
 
 function classifyChange(before: CopyChange, change: CopyChange, returned: unknown) {
-  if (change.lostBy !== undefined) return before.copy === "replaced" ? undefined : (`lost-${change.lostBy}` as const);
+  if (change.lostBy !== undefined) return before.copy === "replaced" ? undefined : "lost";
   // Other writes of the key matter only if they take the place of the copy, or if the read returns them.
   const isCovered = mayHaveCopy(before) && change.copy === "replaced";
   const goesBack = before.copy !== "none" && before.current !== returned && change.current === returned;

@@ -4,10 +4,11 @@ import { listReigns, type Reign } from "../../facts/reigns.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Clue } from "../clues.ts";
-import type { Conclusion, Remark } from "../missed/explain-miss.ts";
+import type { Conclusion } from "../missed/explain-miss.ts";
 import type { Miss } from "../missed/holdings.ts";
 import type { Decision } from "./decision.ts";
 import type { RecordedHoldings } from "./recorded-holdings.ts";
+import type { Cause } from "../missed/facts.ts";
 
 /** A run of real servers that keep copies of the same data on their own disks. */
 export interface Cluster {
@@ -51,13 +52,11 @@ export interface Account extends Conclusion {
   readonly unexplainedLoss?: RecordedOperation | undefined;
 }
 
-/** A part of an account. */
+/** What only the messages and files of real servers show: steps, and perhaps the cause that they prove. */
 export interface Part {
-  readonly remarks: readonly Remark[];
+  readonly cause?: Cause | undefined;
   readonly clues: readonly Clue[];
 }
-
-export const NO_PART: Part = { remarks: [], clues: [] };
 
 export interface RecordedMiss extends Miss {
   readonly cluster: Cluster;

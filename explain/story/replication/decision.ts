@@ -4,18 +4,16 @@ import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { exchangeBehind, sendingOf } from "../../facts/exchanges.ts";
 import { reignAt } from "../../facts/reigns.ts";
-import { findNodeOf } from "../answering-node.ts";
 import { endOf } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Carriers } from "./carriers.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Answer } from "../missed/holdings.ts";
+import { findAnswer } from "../missed/answers.ts";
 
 export interface Decision extends Answer {
   /** The arrivals from other nodes that answer its messages about the operation, and the one that set off its answer. */
   readonly awaited: readonly StoryRecord[];
-  /** The nodes from which any message arrived meanwhile. */
-  readonly heardFrom: readonly string[];
   /** Whether the answer cannot depend on anything that another node has sent since the request. */
   readonly isAlone: boolean;
 }
@@ -25,30 +23,14 @@ export function findDecision(cluster: Cluster, carriers: Carriers, operation: Re
   const { run, stores, reigns } = cluster;
   const exchange = exchangeBehind(run, endOf(run, operation));
   if (exchange === undefined || !stores.includes(exchange.node)) return undefined;
-  const { node, arrival, reply, end } = exchange;
-  const trigger = arrivalBehind(run.trace, reply);
-  const relayed = trigger && stores.includes(String(trigger.data.from)) ? sendingOf(run, trigger) : undefined;
-  if (relayed !== undefined && [arrival, reply].every((each) => reignAt(reigns, node, each) === undefined)) {
-    const isDecider = findNodeOf(run, end) === relayed.host || reignAt(reigns, relayed.host, relayed) !== undefined;
-    const isRequest = (each: StoryRecord): boolean =>
-      each.host === relayed.host &&
-      isHeard(each) &&
-      each.data.from === node &&
-      (operation.readOnly ? carriers.namesKey(each) : carriers.carries(each, operation));
-    const passed = isDecider ? run.trace.records.slice(arrival.index, relayed.index).find(isRequest) : undefined;
-    if (passed !== undefined) return describeWait(cluster, carriers, passed, relayed, reply);
-  }
-  return describeWait(cluster, carriers, arrival, reply, reply);
+  const leads = (record: StoryRecord): boolean => reignAt(reigns, record.host, record) !== undefined;
+  const isRequest = (each: StoryRecord): boolean =>
+    stores.includes(each.host) && (operation.readOnly ? carriers.namesKey(each) : carriers.carries(each, operation));
+  return describeWait(cluster, carriers, findAnswer(run, exchange, leads, isRequest));
 }
 
-function describeWait(
-  { run }: Cluster,
-  carriers: Carriers,
-  request: StoryRecord,
-  answer: StoryRecord,
-  reply: StoryRecord,
-): Decision {
-  const { host } = answer;
+function describeWait({ run }: Cluster, carriers: Carriers, given: Answer): Decision {
+  const { host, request, answer } = given;
   const trigger = arrivalBehind(run.trace, answer);
   const heard = run.trace.records
     .slice(request.index + 1, answer.index)
@@ -76,8 +58,7 @@ function describeWait(
   const awaited = heard.filter((each) => last.includes(each) || answers(each, request));
   const isEarlier = (arrival: StoryRecord): boolean => sendingOf(run, arrival).index < request.index;
   const isAlone = heard.length === 0 || (trigger === request && heard.every(isEarlier));
-  const heardFrom = [...new Set(heard.map(({ data }) => String(data.from)))];
-  return { host, request, answer, reply, awaited, heardFrom, isAlone };
+  return { ...given, awaited, isAlone };
 }
 
 /** A server reads the messages that arrive together at once, so nothing tells to which of them it has reacted. */

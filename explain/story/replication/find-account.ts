@@ -11,13 +11,13 @@ import type { Account, Cluster } from "./cluster.ts";
 import { Carriers } from "./carriers.ts";
 import { findDecision, type Decision } from "./decision.ts";
 import { RecordedHoldings } from "./recorded-holdings.ts";
-import { isLacked } from "../missed/holdings.ts";
+import { isLacked, isLasting } from "../missed/holdings.ts";
 import { followRecording } from "./recorded-miss.ts";
 import { explainRefusal, explainRepetition, findRepetition } from "./surplus-change.ts";
 import { addTwoLeaders, explainTwoLeaders, listRoleSteps } from "./turn-steps.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
-import { hearingStep, recordStep } from "./spread-steps.ts";
+import { hearingStep, quotingStep } from "./spread-steps.ts";
 import { isDown } from "../../facts/outages.ts";
 
 /** Following a change reads the whole trace, so of a counter only the latest increments before the read are followed. */
@@ -37,21 +37,17 @@ interface WrongRead {
  *
  * @param trail what the history alone says about the finding
  */
-export function findAccount(cluster: Cluster, finding: Finding, { seen, why }: Trail): Account | undefined {
+export function findAccount(cluster: Cluster, finding: Finding, { clues, missed }: Trail): Account | undefined {
   const { run } = cluster;
   const { id, params } = finding.message;
   if (id === "invariant-two-primaries")
     return explainTwoLeaders(cluster, [params["other"], params["host"]], params["epoch"]);
-  const { operation, answerRecord, witnessRecord } = (seen ?? why)?.params ?? {};
-  const answeredAt = (index: unknown) =>
-    run.operations.find(
-      (each) => each.returned?.time === run.trace.records[Number(index)]?.time && endOf(run, each)?.index === index,
-    );
-  const named = run.operations[finding.operation ?? -1];
-  const read = answerRecord === undefined ? named : answeredAt(answerRecord);
+  // A dirty read is marked at the read that has returned the change, and the one that lacks it is the first clue.
+  const lacking = clues.find(({ wrong }) => wrong === true || finding.kind === "dirty-read")?.record;
+  const read = missed === undefined ? run.operations[finding.operation ?? -1] : findAnswered(cluster, lacking);
   const isSum = read?.workload === "counter";
   const related = finding.kind === "lost-write" && !isSum ? finding.related?.[0] : undefined;
-  const change = run.operations[Number(operation ?? related)] ?? (read && findRefusedOrigin(run.operations, read));
+  const change = missed?.change ?? run.operations[related ?? -1] ?? (read && findRefusedOrigin(run.operations, read));
   const key = change?.key ?? read?.key;
   const end = read && endOf(run, read);
   if (read === undefined || end === undefined || key === undefined || read.op === "txn") return undefined;
@@ -61,11 +57,13 @@ export function findAccount(cluster: Cluster, finding: Finding, { seen, why }: T
   const wrong = { cluster, carriers, read, answer, end };
   if (isSum) return explainWrongSum(wrong, key) ?? showSum(wrong);
   if (change === undefined || change.readOnly) return undefined;
-  return explainChange(
-    wrong,
-    new RecordedHoldings(cluster, carriers, change),
-    witnessRecord === undefined ? undefined : answeredAt(witnessRecord),
-  );
+  const isAcknowledged = change.outcome === "ok" && change.completed <= read.invoked;
+  const witness = isAcknowledged ? undefined : missed?.witness;
+  return explainChange(wrong, new RecordedHoldings(cluster, carriers, change), findAnswered(cluster, witness));
+}
+
+function findAnswered({ run }: Cluster, end: StoryRecord | undefined): RecordedOperation | undefined {
+  return end && run.operations.find((each) => each.returned?.time === end.time && endOf(run, each) === end);
 }
 
 /** @param witness an earlier read that has returned the change */
@@ -78,7 +76,7 @@ function explainChange(wrong: WrongRead, holdings: RecordedHoldings, witness?: R
     return withOperations(wrong, explainRefusal(cluster, holdings, promise, end), [change]);
   const promisedBy = witness === undefined ? "acknowledged" : "returned";
   const miss = { run: cluster.run, cluster, holdings, promise, read, answer, shownAt: answer.answer };
-  const account = followRecording({ ...miss, promisedBy });
+  const account = followRecording({ ...miss, promisedBy, isLasting: isLasting(read) });
   const origin = listOrigins(cluster.run.operations, read).slice(-1);
   return withOperations(wrong, account, [change, witness ?? [], origin].flat());
 }
@@ -190,16 +188,16 @@ function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperat
   );
   const isMissing = explainSum(first, key, own) === "missing";
   const account: Account = {
-    sentences: [],
+    fact: undefined,
     isCause: false,
     clues: [
-      ...(first === read ? states : []).map((write) => recordStep(cluster, write, carriers.findState(write))),
+      ...(first === read ? states : []).map((write) => quotingStep(cluster, write, carriers.findState(write))),
       // The last round has made the wrong sum, and no round can be understood without the faults.
-      ...shown.toReversed().map((arrival) => ({ ...hearingStep(cluster, arrival), weight: Weight.IMPORTANT })),
+      ...shown.toReversed().map((arrival) => hearingStep(cluster, arrival, Weight.IMPORTANT)),
       ...writes
         .filter((write) => first !== read || !states.includes(write))
         .slice(0, MAX_EXCHANGED / 2)
-        .map((write) => recordStep(cluster, write, carriers.findLastText(write))),
+        .map((write) => quotingStep(cluster, write, carriers.findLastText(write))),
       ...listRoleSteps(cluster, since, end),
     ],
     spans: [[since, end.time]],

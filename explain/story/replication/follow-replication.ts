@@ -1,5 +1,4 @@
 /** Completes the account of a finding with the faults, the logs and the files that belong to it. */
-import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { rankFirst, reportedBy, Weight, type Clue, type Trail } from "../clues.ts";
@@ -10,7 +9,6 @@ import type { Account, Cluster } from "./cluster.ts";
 import { findAccount } from "./find-account.ts";
 import { addAnnouncements, listLogSteps, listLoopSteps } from "../steps/log-steps.ts";
 import { listHealingSteps } from "./turn-steps.ts";
-import { phrase } from "../missed/words.ts";
 import { SECOND } from "../../../host/time.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import { compose, type Body } from "../compose.ts";
@@ -68,7 +66,9 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
     ...listOperatorSteps(cluster, account, at),
   ];
   const recorded = toWhy({ ...account, isCause: account.isCause && !files });
-  const { facts = (files ?? recorded).why ? describeSum(finding) : [] } = recorded;
+  // The step of a read shows its sum, but not which sums were allowed.
+  const isOfSum = finding.message.id === "finding-lost-increment" && (files ?? recorded).why !== undefined;
+  const { facts = isOfSum ? [reportedBy(finding)] : [] } = recorded;
   // If a change was read and then undone, the read that has returned it is the wrong one, and not the one that lacks it.
   const marked = (finding.name ?? finding.kind) === "dirty-read" ? (witness ?? at) : at;
   const trail: Trail = {
@@ -85,11 +85,6 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
   );
 
   return { ...story, steps: markOverlaps(run, story.steps), faults: faults.summary, isOfCluster: true };
-}
-
-/** The step of a read shows its sum, but not which sums were allowed. */
-function describeSum({ message: reported }: Finding): Message[] {
-  return reported.id === "finding-lost-increment" ? [phrase("result", {}, { reported })] : [];
 }
 
 /** Of the many faults of a plan that was not shrunk, this keeps those that were active while the finding was decided. */

@@ -10,13 +10,14 @@ import { findReplacement, reignAt, type Reign } from "../../facts/reigns.ts";
 import { trackBytes, type StoredBytes } from "../../facts/track-bytes.ts";
 import type { Carriers } from "./carriers.ts";
 import type { Cluster } from "./cluster.ts";
-import type { Message } from "../../../host/text/message.ts";
 import type { CopyLoss, Holding, Holdings, HoldingState } from "../missed/holdings.ts";
-import { nameChange } from "./spread-steps.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { accessesOf } from "../../../runs/plans/operation-table.ts";
+import type { Change } from "../fact.ts";
 
 export class RecordedHoldings implements Holdings {
   readonly change: RecordedOperation;
-  readonly name: Message;
+  readonly name: Change;
   readonly stores: readonly string[];
   readonly reigns: readonly Reign[];
   readonly carriers: Carriers;
@@ -194,6 +195,13 @@ export class RecordedHoldings implements Holdings {
     const receipts = this.listReceipts(host).filter(({ index }) => index < until);
     return this.isVisibleInFiles && this.listCopies(host).length === 0 && receipts.every(isOfReplaced);
   }
+}
+
+export function nameChange(change: RecordedOperation): Change {
+  const { key = change.key ?? "", does, value } = accessesOf(change).find((each) => each.does !== "reads") ?? {};
+  if (does === "sets") return { kind: "change", of: "write", key, value: typeof value === "string" ? value : NOTHING };
+  if (does === "inserts" && typeof value === "number") return { kind: "change", of: "element", key, value: `${value}` };
+  return { kind: "change", of: does === "adds" ? "increment" : "other", key, value: NOTHING };
 }
 
 function classifyCrash(crash: StoryRecord): CopyLoss["how"] {

@@ -5,21 +5,15 @@ import { sendingOf } from "../../facts/exchanges.ts";
 import { extentOf } from "../../facts/file-calls.ts";
 import { isDown } from "../../facts/outages.ts";
 import type { StoredBytes } from "../../facts/track-bytes.ts";
-import { eventAt, Weight, stepAt, storyMessage, type Clue } from "../clues.ts";
+import { eventAt, Weight, stepAt, type Clue } from "../clues.ts";
 import { showPath } from "../files/stored-change.ts";
 import type { Cluster } from "./cluster.ts";
 import { isInBatch, type Decision } from "./decision.ts";
 import type { RecordedHoldings } from "./recorded-holdings.ts";
-import { phrase } from "../missed/words.ts";
-import { isOnlyTransport } from "../../../host/message-name.ts";
-import type { Message } from "../../../host/text/message.ts";
-import { printable } from "../../../messages/printable.ts";
-import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import { accessesOf } from "../../../runs/plans/operation-table.ts";
-import { nameMessageOf } from "../../wording/message-name.ts";
-import { shortenHttp } from "../../wording/shorten-http.ts";
-import { classifyArrival } from "../arrival.ts";
-import { quote } from "../words/content.ts";
+import { contentText } from "../../contents/content-text.ts";
+import { contentAt, receivedAt } from "../arrival.ts";
+import type { Change } from "../fact.ts";
+import type { Wrote } from "../missed/facts.ts";
 
 const MAX_AWAITED = 4;
 
@@ -37,7 +31,7 @@ export function listDeliveries(cluster: Cluster, holdings: RecordedHoldings, hos
 }
 
 /** Returns the message with which a store has answered the first arrival of the change from another node. */
-export function findConfirmation(cluster: Cluster, holdings: RecordedHoldings, host: string): StoryRecord | undefined {
+function findConfirmation(cluster: Cluster, holdings: RecordedHoldings, host: string): StoryRecord | undefined {
   const { trace } = cluster.run;
   const [receipt] = listPeerReceipts(cluster, holdings, host);
   if (receipt === undefined || isInBatch(cluster.run, receipt)) return undefined;
@@ -52,30 +46,27 @@ export function findConfirmation(cluster: Cluster, holdings: RecordedHoldings, h
   return first === undefined || holdings.carriers.carries(first, holdings.change) ? undefined : first;
 }
 
-export function receiptStep(cluster: Cluster, holdings: RecordedHoldings, receipt: StoryRecord, weight: number): Clue {
-  const { host, data } = receipt;
-  const parts = {
-    change: holdings.name,
-    delay: describeDelay(cluster, receipt),
-    message: quoteMessage(cluster, receipt, holdings.findText(receipt)),
-  };
-  const isRepeated = listDeliveries(cluster, holdings, host).indexOf(receipt) > 0;
-  return stepAt(receipt, weight, phrase(isRepeated ? "gets-again" : "gets", { host, from: String(data.from) }, parts));
+/** @param change the one that the message is known to carry */
+export function hearingStep(
+  { run }: Cluster,
+  arrival: StoryRecord,
+  weight: number = Weight.ESSENTIAL,
+  change?: Change,
+): Clue {
+  const received = receivedAt(run, arrival);
+  return stepAt(
+    arrival,
+    weight,
+    change ? { ...received, content: { ...received.content, carries: [change] } } : received,
+  );
 }
 
 export function writeStep({ run }: Cluster, holdings: RecordedHoldings, copy: StoredBytes, weight: number): Clue {
   const write = run.trace.records[copy.written] as StoryRecord;
   const sync = holdings.findSync(copy);
-  const params = { host: write.host, path: showPath(run, write.data.path), position: copy.position };
-  const parts = { change: holdings.name };
-  const message = sync
-    ? phrase(
-        sync.time === write.time ? "writes-synced" : "writes-and-syncs",
-        { ...params, age: sync.time - write.time },
-        parts,
-      )
-    : phrase("writes", params, parts);
-  return stepAt(write, weight, message);
+  const place = { host: write.host, path: showPath(run, write.data.path), position: copy.position };
+  const synced = sync && { syncedAfter: sync.time - write.time };
+  return stepAt(write, weight, { kind: "wrote-copy", ...place, change: holdings.name, ...synced });
 }
 
 /** Returns how a store got, confirmed and wrote the change before a record. */
@@ -89,7 +80,7 @@ export function listSpreadSteps(
   const [copy] = holdings.listCopies(host);
   const confirmation = findConfirmation(cluster, holdings, host);
   const steps = [
-    receipt && receiptStep(cluster, holdings, receipt, Weight.IMPORTANT),
+    receipt && hearingStep(cluster, receipt, Weight.IMPORTANT, holdings.name),
     confirmation && confirmationStep(cluster, holdings, confirmation),
     copy && writeStep(cluster, holdings, copy, Weight.IMPORTANT),
   ];
@@ -100,9 +91,9 @@ function confirmationStep(cluster: Cluster, holdings: RecordedHoldings, sent: St
   const { host, data } = sent;
   const { state } = holdings.at(host, sent);
   const isEarly = state === "unsynced" || (state === "unwritten" && wasPending(cluster, holdings, sent));
-  const parts = { change: holdings.name, message: quoteMessage(cluster, sent) };
-  const message = phrase(isEarly ? `replies-${state}` : "replies", { host, to: String(data.to) }, parts);
-  return stepAt(sent, isEarly ? Weight.ESSENTIAL : Weight.IMPORTANT, message);
+  const reply = { host, to: String(data.to), content: contentAt(cluster.run, sent), change: holdings.name };
+  const weight = isEarly ? Weight.ESSENTIAL : Weight.IMPORTANT;
+  return stepAt(sent, weight, { kind: "replied", ...reply, ...(isEarly && { early: state }) });
 }
 
 /** A store that stays up without writing the change, or that gets it again first, may have refused it in its reply. */
@@ -120,18 +111,8 @@ export function listDropSteps(cluster: Cluster, holdings: RecordedHoldings, host
   const dropped = recordsIn(cluster.run, holdings.change.invoked, until.time)
     .filter((each) => is(each, "message-dropped") && each.data.to === host && cluster.stores.includes(each.data.from))
     .filter((each) => each.index < until.index && holdings.carriers.carries(each, holdings.change));
-  return dropped.slice(0, 1).map((record) => {
-    const parts = {
-      change: holdings.name,
-      message: quoteMessage(cluster, record, holdings.findText(record)),
-    };
-    return stepAt(record, Weight.IMPORTANT, phrase("dropped", { from: String(record.data.from), to: host }, parts));
-  });
-}
-
-/** Returns the step in which a store loses the change, or removes it. */
-export function endStep(holdings: RecordedHoldings, end: StoryRecord): Clue {
-  return stepAt(end, Weight.ESSENTIAL, phrase("removes", {}, { event: eventAt(end), change: holdings.name }));
+  const lost = { kind: "stopped", bearing: "carries", change: holdings.name } as const;
+  return dropped.slice(0, 1).map((record) => stepAt(record, Weight.IMPORTANT, { ...lost, event: eventAt(record) }));
 }
 
 /**
@@ -152,36 +133,32 @@ export function listAwaitedSteps(
     const hasWaited = run.trace.records
       .slice(asked?.index ?? sent.index, sent.index)
       .some((each) => each.host === sent.host && is(each, "file-synced"));
+    const event = receivedAt(run, arrival);
     const isCertain = sent.index < request.index || !hasWaited;
     const isOfEarlier = isCertain && asked?.data.from === host && sendingOf(run, asked).index < request.index;
     if (!isOfEarlier && told.some(({ record }) => record === sent || record === arrival)) return [];
-    return hearingStep(cluster, arrival, isOfEarlier ? "hears-earlier" : "hears");
+    return stepAt(arrival, Weight.ESSENTIAL, isOfEarlier ? { kind: "earlier-reply", event } : event);
   });
 }
 
-export function hearingStep(cluster: Cluster, arrival: StoryRecord, id: "hears" | "hears-earlier" = "hears"): Clue {
-  const parts = { delay: describeDelay(cluster, arrival), message: quoteMessage(cluster, arrival) };
-  return stepAt(arrival, Weight.ESSENTIAL, phrase(id, { host: arrival.host, from: String(arrival.data.from) }, parts));
-}
+/** The row of a write in the timeline has all its content. */
+const MAX_QUOTED = 300;
 
 /**
- * Returns the step of a write, or of the sending of a message, that belongs to no known change.
+ * Returns what a store has written, if that belongs to no known change.
  *
- * @param text the part of a write to show, if not all of it
+ * @param text the part of the write to quote, if not all of it
  */
-export function recordStep(cluster: Cluster, record: StoryRecord, text?: string): Clue {
-  const { host, data } = record;
-  const message = is(record, "file-written")
-    ? phrase(
-        "writes-about",
-        { host, path: showPath(cluster.run, data.path) },
-        {
-          message: text === undefined ? quoteMessage(cluster, record) : quoteMention(text),
-          stage: phrase(isSynced(cluster, record) ? "write-synced" : "stage-unknown"),
-        },
-      )
-    : phrase("sends", { host, to: String(data.to) }, { message: quoteMessage(cluster, record) });
-  return stepAt(record, Weight.ESSENTIAL, message);
+export function wroteAt(cluster: Cluster, write: StoryRecord, text?: string): Wrote {
+  const { run } = cluster;
+  const whole = text ?? contentText(run.contentOf(write)?.body ?? { $bytes: Number(write.data.bytes) });
+  const fields = whole.length > MAX_QUOTED ? `${whole.slice(0, MAX_QUOTED)}…` : whole;
+  const path = showPath(run, write.data.path);
+  return { kind: "wrote", host: write.host, path, fields, isSynced: isSynced(cluster, write) };
+}
+
+export function quotingStep(cluster: Cluster, write: StoryRecord, text?: string): Clue {
+  return stepAt(write, Weight.ESSENTIAL, wroteAt(cluster, write, text));
 }
 
 /** Whether a sync has covered the end of a write before its node went down. */
@@ -192,50 +169,4 @@ function isSynced({ run }: Cluster, write: StoryRecord): boolean {
     .slice(write.index)
     .find((each) => each.host === write.host && (isDown(each) || covers(each)));
   return next !== undefined && !isDown(next);
-}
-
-/** The row of a message in the timeline has all its fields. */
-const MAX_QUOTED = 200;
-
-export function nameChange(change: RecordedOperation): Message {
-  const { key = change.key ?? "", does, value } = accessesOf(change).find((each) => each.does !== "reads") ?? {};
-  if (does === "sets")
-    return typeof value === "string" ? storyMessage("assignment", { key, value }) : storyMessage("deletion", { key });
-  if (does === "inserts" && typeof value === "number") return phrase("element", { key, value });
-  return phrase(does === "adds" ? "increment" : "change", { key });
-}
-
-/**
- * Returns the name of a message with its fields, as far as they can be read.
- *
- * @param kept the part of a long message that must not be cut off
- */
-export function quoteMessage({ run }: Cluster, record: StoryRecord, kept?: string): Message {
-  const whole = run.contentOf(record)?.body ?? "";
-  const body = typeof whole === "string" ? shortenHttp(whole, record.data.name) : whole;
-  const text = body === "" ? "" : quote(body);
-  const name = nameMessageOf(record.data);
-  if (text === "" || text.startsWith("<")) return name;
-  const isCutOff = kept !== undefined && text.length > MAX_QUOTED && !text.slice(0, MAX_QUOTED).includes(kept);
-  const fields = isCutOff
-    ? `${cutText(text, MAX_QUOTED / 2)} ${cutText(printable(kept), MAX_QUOTED)} …`
-    : cutText(text, MAX_QUOTED);
-  // A message that is known only by its port and size has no name that would add anything.
-  const isNamed =
-    record.data.name !== undefined && !isOnlyTransport(record.data.aboutType) && !fields.includes(record.data.name);
-  return isNamed ? phrase("named-fields", { fields }, { name }) : phrase("fields", { fields });
-}
-
-/** Quotes the part of a message or of a write that names a key. */
-export function quoteMention(text = ""): Message {
-  return phrase("fields", { fields: cutText(printable(text), 2 * MAX_QUOTED) });
-}
-
-function cutText(text: string, length: number): string {
-  return text.length > length ? `${text.slice(0, length)}…` : text;
-}
-
-/** Says that a message came late or for the second time, if it did. */
-export function describeDelay({ run }: Cluster, arrival: StoryRecord): Message {
-  return storyMessage(classifyArrival(run, arrival), { age: arrival.time - sendingOf(run, arrival).time });
 }

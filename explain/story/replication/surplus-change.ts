@@ -1,5 +1,4 @@
 /** Explains a change that took effect twice, or although it was refused. */
-import type { Message } from "../../../host/text/message.ts";
 import { contentText } from "../../contents/content-text.ts";
 import type { ContentValue } from "../../contents/contents.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
@@ -19,14 +18,13 @@ import {
   listAwaitedSteps,
   listDeliveries,
   listSpreadSteps,
-  receiptStep,
-  recordStep,
+  quotingStep,
   writeStep,
-  quoteMention,
 } from "./spread-steps.ts";
 import { listRoleSteps, takeoverStep } from "./turn-steps.ts";
-import { describeHoldings, nameLeader, phrase } from "../missed/words.ts";
-import { remark, selectSentences } from "../missed/explain-miss.ts";
+import { groupHoldings } from "../missed/explain-miss.ts";
+import type { CopyFact } from "../missed/facts.ts";
+import { leadOf } from "../missed/takeovers.ts";
 
 const MAX_HEARD = 3;
 
@@ -92,52 +90,34 @@ export function explainRepetition(
   const restart = records
     .slice(begin.index, end.index)
     .findLast((each) => each.host === host && is(each, "host-started"));
-  const nameSender = (receipt: StoryRecord): Message => {
-    const from = String(receipt.data.from);
-    const lead = reignAt(reigns, from, receipt);
-    return lead ? phrase("sender-leading", { from }, { leader: nameLeader(lead) }) : phrase("sender", { from });
-  };
-  const describeArrivals = (): Message => {
-    const parts = { change, first: nameSender(begin), second: nameSender(end) };
-    if (begin.data.from !== end.data.from) return phrase("got-twice", { host, age: end.time - begin.time }, parts);
-    return phrase("sent-twice", { host, age: sendingOf(run, end).time - sendingOf(run, begin).time }, parts);
-  };
   const [summary] = [reader, host].flatMap((store) => tellSummary(cluster, holdings, store, end) ?? []);
   const isAnew = second === undefined && one !== undefined && other !== undefined && one !== other;
   const [reign, rewrite] = [between.at(-1), writes[1]];
-  const sentences = selectSentences([
-    ...remark("frame", second && describeArrivals()),
-    ...remark("reason", reign && phrase("took-over-between", { host: reign.host }, { leader: nameLeader(reign) })),
-    ...remark("reason", restart && phrase("restarted-between", { host }), ...(summary?.sentences ?? [])),
-    ...remark(
-      second ? "detail" : "frame",
-      rewrite && phrase("wrote-twice", { host, path: showPath(run, rewrite.data.path) }, { change }),
-      isAnew ? phrase("wrote-anew", { host, age: end.time - begin.time }) : undefined,
-    ),
-  ]);
-  const elsewhere = cluster.stores
-    .filter((store) => store !== host)
-    .flatMap((store) => listDeliveries(cluster, holdings, store).slice(0, 1))
-    .filter(({ index }) => index < begin.index);
+  const senders = { from: String(begin.data.from), other: String(end.data.from) };
+  const twice: CopyFact[] = [];
+  if (second) twice.push({ kind: "got-twice", host, change, ...senders, age: end.time - begin.time });
+  if (rewrite) twice.push({ kind: "wrote-twice", host, change, path: showPath(run, rewrite.data.path), isAnew });
+  const interruption: CopyFact | undefined =
+    summary?.fact ??
+    (reign
+      ? { kind: "took-over-between", host: reign.host, leader: leadOf(reign) }
+      : restart && { kind: "restarted-between", host });
   // The reader must see that both writes have the same command, and whether it has a number.
   const withContent = (step: Clue): Clue => {
     const fields = holdings.findText(step.record);
-    if (fields === undefined || step.message === undefined) return step;
-    return {
-      ...step,
-      message: phrase("with-content", {}, { event: step.message, message: quoteMention(fields) }),
-    };
+    return fields === undefined
+      ? step
+      : { ...step, fact: { kind: "with-fields", event: step.fact as CopyFact, fields } };
   };
   const clues: Clue[] = [
-    ...receipts.slice(0, 2).map((receipt) => receiptStep(cluster, holdings, receipt, Weight.ESSENTIAL)),
+    ...receipts.slice(0, 2).map((receipt) => hearingStep(cluster, receipt, Weight.ESSENTIAL, change)),
     ...copies.slice(0, 2).map((copy) => withContent(writeStep(cluster, holdings, copy, Weight.ESSENTIAL))),
     ...listHeardBetween(cluster, holdings, begin, second === undefined ? end : sendingOf(run, end)),
     ...(summary?.clues ?? []),
     ...between.slice(-2).map((each) => takeoverStep(cluster, each, Weight.ESSENTIAL)),
-    ...elsewhere.map((receipt) => receiptStep(cluster, holdings, receipt, Weight.IMPORTANT)),
   ];
   return {
-    sentences,
+    fact: { kind: "repeated", twice, between: interruption },
     isCause: true,
     clues: rankFirst(clues),
     spans: [[holdings.change.invoked, (writes[1] ?? end).time]],
@@ -154,7 +134,7 @@ function tellSummary(
   holdings: RecordedHoldings,
   host: string,
   again: StoryRecord,
-): Pick<Account, "sentences" | "clues"> | undefined {
+): { fact: CopyFact; clues: Clue[] } | undefined {
   const { run } = cluster;
   const { carriers, change } = holdings;
   const copies = holdings.listCopies(host).filter(({ written }) => written < again.index);
@@ -165,10 +145,10 @@ function tellSummary(
   if (write === undefined || carriers.carries(write, change)) return undefined;
   const params = { host, key: change.key ?? "", path: showPath(run, write.data.path) };
   return {
-    sentences: [phrase("kept-summary", params)],
+    fact: { kind: "kept-summary", ...params },
     clues: [
       ...copies.slice(0, 1).map((copy) => writeStep(cluster, holdings, copy, Weight.IMPORTANT)),
-      recordStep(cluster, write, contentText(findRecord(run.contentOf(write)?.body ?? null, params.key))),
+      quotingStep(cluster, write, contentText(findRecord(run.contentOf(write)?.body ?? null, params.key))),
     ],
   };
 }
@@ -214,11 +194,11 @@ export function explainRefusal(
 ): Account {
   const { host, reply } = refusal;
   const all = listHoldings(holdings, reply);
-  const holders = describeHoldings(cluster.run, all, reply);
+  const groups = groupHoldings(cluster.run, all, reply);
   const spread = cluster.stores.flatMap((store) => listSpreadSteps(cluster, holdings, store, read));
   const { invoked } = holdings.change;
   return {
-    sentences: holders ? [phrase("when-refused", { host }, { change: holdings.name, holders })] : [],
+    fact: { kind: "holders", host, change: holdings.name, when: "refused", groups, evidence: [reply.index] },
     isCause: all.some(isHeld),
     clues: [...listAwaitedSteps(cluster, refusal, spread), ...spread, ...listRoleSteps(cluster, invoked, read)],
     spans: [[invoked, reply.time]],

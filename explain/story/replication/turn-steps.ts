@@ -1,29 +1,25 @@
 /** The steps in which the roles and the links of a cluster change. */
-import type { Message } from "../../../host/text/message.ts";
-import { is, recordsIn, isHeard, type StoryRecord } from "../../facts/events.ts";
+import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { findStepDown, reignAt, type Reign } from "../../facts/reigns.ts";
 import { eventAt, rankFirst, Weight, stepAt, type Clue } from "../clues.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { Cluster, Account } from "./cluster.ts";
-import { nameLeader, phrase } from "../missed/words.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { findSharedEpoch } from "../../facts/leaders.ts";
 import { isDown } from "../../facts/outages.ts";
-import { showPath } from "../files/stored-change.ts";
-import { hearingStep, quoteMessage } from "./spread-steps.ts";
+import { hearingStep, wroteAt } from "./spread-steps.ts";
+import type { Change } from "../fact.ts";
+import type { AnsweredBoth, CopyFact } from "../missed/facts.ts";
+import { leadOf, listSupport, takeoverOf } from "../missed/takeovers.ts";
 
 const MAX_TAKEOVERS = 3;
 
-/** @param holding what the new leader has of the story's change */
-export function takeoverStep({ reigns, stores }: Cluster, reign: Reign, weight: number, holding?: Message): Clue {
+/** @param lacks the story's change, if the new leader does not have it */
+export function takeoverStep({ reigns, stores }: Cluster, reign: Reign, weight: number, lacks?: Change): Clue {
   const { host, begin } = reign;
   const rivals = stores.filter((other) => other !== host && reignAt(reigns, other, begin) !== undefined);
-  const hasLed = reigns.some(({ end }) => end === begin);
-  let message = phrase(hasLed ? "goes-on" : "takes-over", { host }, { leader: nameLeader(reign) });
-  if (holding !== undefined) message = phrase("with-holding", {}, { event: message, holding });
-  if (rivals.length > 0) message = phrase("with-rivals", { rivals: rivals.join(", ") }, { event: message });
-  return stepAt(begin, weight, message);
+  return stepAt(begin, weight, { ...takeoverOf(reigns, reign, lacks), rivals });
 }
 
 /** @param last the index of the last record that counts */
@@ -31,7 +27,7 @@ export function listStepDowns(reigns: readonly Reign[], from: number, last: numb
   return reigns.flatMap((reign) => {
     const record = findStepDown(reign);
     if (record === undefined || record.time < from || record.index > last) return [];
-    return stepAt(record, Weight.IMPORTANT, phrase("steps-down", { host: reign.host }, { leader: nameLeader(reign) }));
+    return stepAt(record, Weight.IMPORTANT, { kind: "steps-down", host: reign.host, leader: leadOf(reign) });
   });
 }
 
@@ -62,19 +58,18 @@ export function explainTwoLeaders(cluster: Cluster, hosts: readonly unknown[], e
     cluster.reigns.find((each) => each.host === host && each.epoch === epoch),
   );
   if (first === undefined || second === undefined) return undefined;
-  const [ofFirst, ofSecond] = [listSupport(cluster, first), listSupport(cluster, second)];
+  const [ofFirst, ofSecond] = [listSupport(cluster.run, first), listSupport(cluster.run, second)];
   const sendings = (arrivals: readonly StoryRecord[]) => arrivals.map((arrival) => sendingOf(cluster.run, arrival));
-  const twice = sendings(ofFirst).flatMap((one) =>
+  const [twice] = sendings(ofFirst).flatMap((one) =>
     sendings(ofSecond)
       .filter(({ host }) => host === one.host)
-      .map((other) =>
-        tellDoubleSupport(cluster, ...([one, other].sort((a, b) => a.index - b.index) as [StoryRecord, StoryRecord])),
-      ),
+      .map((other) => (one.index < other.index ? tellBoth(cluster, one, other) : tellBoth(cluster, other, one))),
   );
-  const describeSupport = ({ host }: Reign, arrivals: readonly StoryRecord[]): Message[] => {
-    const senders = [...new Set(arrivals.map(({ data }) => String(data.from)))].join(", ");
-    return senders === "" ? [] : [phrase("supported", { host, senders })];
+  const describeSupport = ({ host }: Reign, arrivals: readonly StoryRecord[]): CopyFact[] => {
+    const senders = [...new Set(arrivals.map(({ data }) => String(data.from)))];
+    return senders.length === 0 ? [] : [{ kind: "supported", host, senders }];
   };
+  const why = twice ? [twice.fact] : [...describeSupport(first, ofFirst), ...describeSupport(second, ofSecond)];
   const support = [...ofFirst, ...ofSecond];
   const steps = support.map((arrival) => hearingStep(cluster, arrival));
   const since = Math.min(first.begin.time, ...sendings(support).map(({ time }) => time));
@@ -82,24 +77,19 @@ export function explainTwoLeaders(cluster: Cluster, hosts: readonly unknown[], e
     (each) => is(each, "host-started") && each.time > since && each.index < second.begin.index,
   );
   return {
-    sentences: [
-      phrase("both-led", { first: first.host, second: second.host, epoch: Number(epoch) }),
-      ...describeSupport(first, ofFirst),
-      ...describeSupport(second, ofSecond),
-      ...twice.slice(0, 1).flatMap(({ sentences }) => sentences),
-    ],
+    fact: { kind: "two-leaders", host: first.host, other: second.host, epoch: Number(epoch), support: why },
     isCause: support.length > 0,
     clues: [
       { ...takeoverStep(cluster, second, Weight.FIRST), wrong: true },
       takeoverStep(cluster, first, Weight.FIRST),
-      ...rankFirst([...steps, ...twice.slice(0, 1).flatMap(({ clues }) => clues)]),
+      ...rankFirst([...steps, ...(twice?.clues ?? [])]),
     ],
     spans: [[since, second.begin.time]],
     turns: [...restarts.toReversed(), ...sendings(support)],
   };
 }
 
-/** Begins the account of a change with the two leaders of one epoch, if one of their takeovers is among its steps. */
+/** Adds to the account of a change the steps of the two leaders of one epoch, if one of their takeovers is among its steps. */
 export function addTwoLeaders(cluster: Cluster, account: Account): Account {
   const shared = findSharedEpoch(cluster.run.trace.records);
   const isShared = ({ record }: Clue): boolean => is(record, "epoch-began") && record.data.epoch === shared?.epoch;
@@ -109,48 +99,24 @@ export function addTwoLeaders(cluster: Cluster, account: Account): Account {
   const added = earlier.clues.filter(({ record }) => !account.clues.some((each) => each.record === record));
   return {
     ...account,
-    sentences: [...earlier.sentences.slice(0, 1), ...account.sentences],
     clues: [...added.map((clue) => ({ ...clue, wrong: false, weight: Weight.ESSENTIAL })), ...account.clues],
     spans: [...earlier.spans, ...account.spans],
     turns: [...account.turns, ...earlier.turns],
   };
 }
 
-/** Returns the arrival after which a node took over, and those of its kind since the node has asked for that one. */
-export function listSupport({ run }: Cluster, { host, begin }: Reign): StoryRecord[] {
-  const trigger = arrivalBehind(run.trace, begin);
-  if (trigger === undefined || run.machines.clients.includes(String(trigger.data.from))) return [];
-  const request = arrivalBehind(run.trace, sendingOf(run, trigger));
-  const since = request?.data.from === host ? sendingOf(run, request) : trigger;
-  const isAlike = (each: StoryRecord): boolean =>
-    each.host === host && isHeard(each) && each.data.name === trigger.data.name;
-  return run.trace.records.slice(since.index, trigger.index + 1).filter(isAlike);
-}
-
 /** Tells what a node that has answered both leaders had written in between, and whether it restarted. */
-function tellDoubleSupport(
-  cluster: Cluster,
-  first: StoryRecord,
-  second: StoryRecord,
-): { sentences: Message[]; clues: Clue[] } {
+function tellBoth(cluster: Cluster, first: StoryRecord, second: StoryRecord): { fact: AnsweredBoth; clues: Clue[] } {
   const { run } = cluster;
   const { host } = first;
   const own = run.trace.records.slice(0, second.index).filter((each) => each.host === host);
   const crash = own.find((each) => each.index > first.index && isDown(each));
-  const asked = arrivalBehind(run.trace, first);
-  if (crash === undefined || asked === undefined) return { sentences: [phrase("supported-both", { host })], clues: [] };
-  const since = own.filter(({ index }) => index > asked.index && index < crash.index);
-  const write = since.findLast((each) => is(each, "file-written"));
-  const restarted = phrase("supported-both-restarted", { host });
-  if (write === undefined) return { sentences: [restarted, phrase("wrote-nothing", { host })], clues: [] };
-  const isSynced = since.some(
-    (each) =>
-      is(each, "file-synced", "range-synced") && each.index > write.index && each.data.inode === write.data.inode,
+  const asked = arrivalBehind(run.trace, first) ?? first;
+  const last = own.findLast(
+    (each) => each.index > asked.index && each.index < (crash?.index ?? 0) && is(each, "file-written"),
   );
-  const params = { host, path: showPath(run, write.data.path) };
-  const parts = { message: quoteMessage(cluster, write), stage: phrase(isSynced ? "write-synced" : "write-unsynced") };
-  return {
-    sentences: [restarted, phrase("wrote-last", params, parts)],
-    clues: [stepAt(write, Weight.ESSENTIAL, phrase("writes-content", params, parts))],
-  };
+  const fact = { kind: "answered-both", host, isRestarted: crash !== undefined } as const;
+  if (last === undefined) return { fact, clues: [] };
+  const write = wroteAt(cluster, last);
+  return { fact: { ...fact, write }, clues: [stepAt(last, Weight.ESSENTIAL, write)] };
 }

@@ -1,9 +1,8 @@
 /** Finds the messages that did not get from one node to another, and says whether they carried a write. */
 
-import { NOTHING } from "../../../runs/describe-stored.ts";
 import { shownValue } from "../../contents/stored-pairs.ts";
 import { isRoutineMessage } from "../../facts/traffic.ts";
-import { clueAt, eventAt, storyMessage, Weight, type Clue } from "../clues.ts";
+import { clueAt, eventAt, toChange, Weight, type Clue } from "../clues.ts";
 import { hasPayload, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import type { ToldRun } from "../told-run.ts";
 
@@ -17,7 +16,7 @@ export interface SoughtChange {
 /** What a stopped message has to do with a change, the most telling first. A failed connection has no payload. */
 const BEARINGS = ["carries", "names-key", "unknown", "no-payload", "lacks"] as const;
 
-type Bearing = (typeof BEARINGS)[number];
+export type Bearing = (typeof BEARINGS)[number];
 
 /**
  * Lists the dropped or delayed messages, and the failed connections, from the host of `first` to the node `to`. Those
@@ -43,12 +42,9 @@ export function stoppedClue(run: ToldRun, stopped: readonly StoryRecord[], chang
   const record = bearing && stopped[bearings.indexOf(bearing)];
   if (bearing === undefined || record === undefined) return [];
   if (bearing === "no-payload") return clueAt(record, Weight.IMPORTANT);
-  const parts = { event: eventAt(record) };
-  if (bearing === "unknown") return clueAt(record, Weight.IMPORTANT, storyMessage("maybe-unrelated", {}, parts));
-  const { key, value } = change;
-  const params = value === undefined ? { key } : { key, value: value ?? NOTHING };
-  const id = bearing === "carries" && value === null ? "carries-deletion" : bearing;
-  return clueAt(record, Weight.IMPORTANT, storyMessage(`message-${id}`, params, parts));
+  const sought = toChange({ key: change.key, value: change.value ?? null });
+  const named = change.value === undefined ? { ...sought, of: "other" as const } : sought;
+  return clueAt(record, Weight.IMPORTANT, { kind: "stopped", event: eventAt(record), bearing, change: named });
 }
 
 /** Compares the recorded content of a message with a change. Only a complete content can show that it lacks it. */

@@ -1,7 +1,6 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { clueAt, endOf, Weight, type Clue, type Trail } from "../clues.ts";
-import { exchangeOf } from "../copies/record-write.ts";
 import { followVersions } from "../missed/applied-source.ts";
 import { followSamples } from "../missed/sampled-source.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
@@ -157,7 +156,7 @@ async function followLack(run: ToldRun, lack: Lack): Promise<Trail> {
   const sampled = lineage.isShared
     ? undefined
     : await followSamples(run, { read, write: change, witness: miss.witness });
-  const trail = sampled ?? (await followVersions(run, { ...miss, reply: exchangeOf(run, read)?.reply }));
+  const trail = sampled ?? (await followVersions(run, miss));
   // The write whose value the read has returned instead.
   const former = version.operation ? operationClue(run, version.operation, Weight.HELPFUL, at.time) : [];
   const answer = { host, key: lineage.place.key, shown: valueOfVersion(lineage, version) };

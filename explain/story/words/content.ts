@@ -6,12 +6,14 @@ import { shorten } from "../../contents/limits.ts";
 import { isUntyped, nameMessageOf } from "../../wording/message-name.ts";
 import type { Content } from "../fact.ts";
 import { phrase, type Part } from "./phrase.ts";
+import { shortenHttp } from "../../wording/shorten-http.ts";
 
 /** A longer list keeps only its ends. The row of the message in the timeline has all of it. */
 const MAX_ITEMS = 4;
 
 /** @param from the sender, which is named before the further fields */
-export function wordContent({ data, carries, body }: Content, from?: string): Part {
+export function wordContent({ data, carries, body: whole }: Content, from?: string): Part {
+  const body = typeof whole === "string" ? shortenHttp(whole, data?.name) || undefined : whole;
   const header = [data?.aboutType, data?.aboutKey, data?.detail, data?.from, data?.to];
   const details = wordFields([body], [...header, ...carries.flatMap(({ key, value }) => [key, value])]);
   const what = wordSubject({ data, carries });
