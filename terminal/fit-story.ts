@@ -1,5 +1,5 @@
 import { decisiveStep, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
-import type { Message } from "../host/text/message.ts";
+import type { Fact } from "../explain/story/fact.ts";
 
 /**
  * How much is printed of the statements: all, one line of each, one line of each that is not minor, one line of each that
@@ -11,7 +11,7 @@ export type StatementDetail = "whole" | "cut" | "important" | "marked" | "none";
 export interface Excerpt {
   readonly steps: readonly StoryStep[];
   readonly causes: readonly StepCause[];
-  readonly facts: readonly Message[];
+  readonly facts: readonly Fact[];
   readonly statements: StatementDetail;
   /** The number of lines after which a sentence is cut. */
   readonly sentenceLines: number;
@@ -45,7 +45,7 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   if (!fits(excerpt)) excerpt = { ...excerpt, sentenceLines: MAX_SENTENCE_LINES };
   excerpt = dropFacts(excerpt, fits);
   for (const step of steps.filter((each) => each !== decisiveStep(story)).reverse()) {
-    if (fits(excerpt) || excerpt.steps.length <= findMinSteps(story)) break;
+    if (fits(excerpt) || excerpt.steps.length <= minStepsOf(story)) break;
     excerpt = { ...excerpt, steps: excerpt.steps.filter((each) => each !== step) };
   }
   if (excerpt.steps.length === 1 && steps.length > 1 && showsRace(story, excerpt)) {
@@ -71,7 +71,7 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   return excerpt;
 }
 
-function findMinSteps({ isOfCluster, finding, faults, interleaving }: Story): number {
+function minStepsOf({ isOfCluster, finding, faults, interleaving }: Story): number {
   if (isOfCluster === true) return MIN_STEPS.ofCluster;
   const needsFault = finding !== undefined && (faults?.shown ?? 0) > 0 && interleaving?.isDecisive !== true;
   return needsFault ? MIN_STEPS.withFault : 0;
