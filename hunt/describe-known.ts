@@ -6,6 +6,8 @@ import { describeFinding, describeKnown } from "../report/describe-known.ts";
 import type { HuntDetails } from "../report/hunt/hunt-schema.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 import type { HuntOutcome, HuntRequest } from "./hunt-design.ts";
+import { printable } from "../messages/printable.ts";
+import { namesPlace } from "../runs/judge/naming/crash-stack.ts";
 
 type RunCounts = Pick<HuntOutcome, "runs" | "knownRuns">;
 
@@ -32,9 +34,13 @@ export function printNewFindings(
   });
   printWrapped(out, `${DATA_MARKS.broken} ${verdict}`, "  ", out.red);
   for (const found of findings) {
+    // A crash that is known by its place has no error in its title.
+    const { kind, stack, line } = found;
+    const lacksError = kind === "node-crashed" && stack !== undefined && namesPlace({ stack, line });
     const parts = [
       counted("run", found.runs, out.language),
       describeFinding(found, out.language),
+      ...(lacksError ? [printable(out.render(found.message))] : []),
       ...(found.case === null ? [] : [found.case]),
     ];
     // The line is not wrapped, so that a search of a log finds all of it.

@@ -22,6 +22,7 @@ import { counted, problemText, titleOfFinding } from "../../explain/describe-pro
 import {
   agreementText,
   claimText,
+  crashTexts,
   dataTexts,
   entryName,
   entryTitle,
@@ -154,7 +155,7 @@ function annotationsOf(
       title,
       message: out.say("github-untested", { text }),
     })),
-    ...listUnexpected(entry).map(({ seed, findings, message }): Annotation => {
+    ...listUnexpected(entry).map(({ seed, findings, message, crash }): Annotation => {
       const what =
         message ??
         groupByName(findings)
@@ -165,7 +166,9 @@ function annotationsOf(
         level: "error",
         title: title + colon + out.say("replay-seed", { seed }),
         message: [
-          ...(story === undefined ? [what] : storyLines(story, out)),
+          ...(story === undefined
+            ? [what, ...(crash === undefined ? [] : [out.render(crash)])]
+            : storyLines(story, out)),
           ...retestTexts(entry, language),
           replayOf(report, entry, seed),
           ...againstLines(report, entry, seed, out),
@@ -251,7 +254,7 @@ function summary(
         dataTexts(entry, language).join("\n"),
         [agreementText(entry, language), ...outOfTimeTexts(report, [entry], language)].join("\n"),
         String(entry.counts.seeds),
-        found.join("; "),
+        [found.join("; "), ...crashTexts([entry], language)].join("\n"),
         testedText(entry.counts, language).join("\n"),
       ];
       return row([TEST_MARKS[judgeResultAsTest(result)], ...cells.map(escapeMarkdown)]);

@@ -29,6 +29,7 @@ import { partFailures, replayOf } from "./wording.ts";
 import { describeFinding, describeKnown } from "../../report/describe-known.ts";
 import { listLimits } from "../../report/limits.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
+import { render } from "../../messages/render.ts";
 
 /**
  * Writes JUnit XML that Jenkins and most other tools accept. There is one test case for each scenario on each topology
@@ -133,13 +134,14 @@ function describeSeed(
   run: UnexpectedRun,
   explained: readonly ExplainedSeed[],
 ): string[] {
-  const { seed, findings, fingerprint, message } = run;
+  const { seed, findings, fingerprint, message, crash } = run;
   const titles = groupByName(findings).map((named) => titleOfFinding(named));
   const against = againstCommand(report, entry, seed);
   const story = explained.find((each) => each.entry === entry && each.seed === seed)?.story;
   return [
     "",
     `seed ${seed}: ${message ?? titles.join("; ")}`,
+    ...(crash === undefined ? [] : [render(crash, "en")]),
     ...(story === undefined ? [] : storyLines(story, textTerminal("en"))),
     `fingerprint ${fingerprint === "" ? "none" : fingerprint}`,
     replayOf(report, entry, seed),

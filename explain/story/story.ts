@@ -186,9 +186,9 @@ export interface StorySetting {
   readonly needed: boolean;
 }
 
-/** Whether a story is about a finding or a harm whose cause it has not found. */
-export function lacksCause({ explained, finding, harm }: Story): boolean {
-  return !explained && (finding ?? harm) !== undefined;
+/** Whether a story is about a finding or a harm whose cause neither "Why" nor its statements show. */
+export function lacksCause({ explained, finding, harm, interleaving }: Story): boolean {
+  return !explained && interleaving?.isDecisive !== true && (finding ?? harm) !== undefined;
 }
 
 /** Returns the step in which the harm shows or the data is protected, or else the last one. */

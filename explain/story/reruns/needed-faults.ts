@@ -18,6 +18,7 @@ import type { ToldRun } from "../told-run.ts";
 import { harmShownBy, withEvidence } from "../topic.ts";
 import type { Machines } from "../../facts/machines.ts";
 import type { Fact } from "../fact.ts";
+import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
 
 type Struck = FaultReport & { readonly strike: StrikeReport };
 
@@ -75,7 +76,9 @@ export async function neededFaults(
   const nearestFirst = suspects.toReversed().sort((a, b) => distance(a, clues, end) - distance(b, clues, end));
   // If an experiment has shown that the only fault matters, the run without it is not needed.
   let [kept, complete] = [calm === "same" ? [] : struck, calm !== undefined || (isExplained && struck.length === 1)];
-  for (const fault of nearestFirst.toReversed()) {
+  // Without the power loss whose damage the clues show, another one may do the same, but it has not done so in this run.
+  const blamed = nearestFirst.filter((fault) => clues.some(({ record }) => isDamageOf(fault, record)));
+  for (const fault of nearestFirst.toReversed().filter((each) => !blamed.includes(each))) {
     if (kept.length <= 1) break;
     const others = kept.filter((each) => each !== fault);
     const recurs = await recursWith(others);
@@ -91,13 +94,17 @@ export async function neededFaults(
   const showsAll = complete || (scopeOf(run) === "all" && needed.length <= MAX_SHRUNK);
   const major = needed.filter((fault) => !isMinor(fault));
   const likely = showsAll || major.length === 0 ? [...major, ...needed.filter(isMinor)] : major;
-  // Any crash since the story's first step may have lost the data, and the first one of its kind is the most likely.
+  // Any crash since the story's first step may have lost the data, and the first one of its kind is the most likely,
+  // unless the clues show the damage of another.
   const crashes = needed
     .filter(({ planned, strike }) => definitionOf(planned.fault.kind).crash === true && strike.to >= Math.min(...times))
     .sort((a, b) => a.strike.from - b.strike.from);
-  const firsts = crashes.map(({ planned }) => crashes.find((each) => each.planned.fault.kind === planned.fault.kind));
+  const proven = needed.filter((fault) => blamed.includes(fault));
+  const firsts = crashes.flatMap(
+    ({ planned }) => [...proven, ...crashes].find((each) => each.planned.fault.kind === planned.fault.kind) ?? [],
+  );
   const nearest = showsAll || !isExplained ? likely.slice(0, MAX_LEADING[complete ? "tried" : "untried"]) : [];
-  const leading = [...new Set([...nearest, ...crashes.filter((crash) => firsts.includes(crash))])];
+  const leading = [...new Set([...proven, ...nearest, ...firsts])];
   const shown = [...new Set([...leading, ...(showsAll ? likely : crashes)])];
   const excludable = run.isCompiled ? await findExcludable(kept, recursWith) : [];
   const hazard = struck.filter((fault) => fault === run.hazardFault && !shown.includes(fault));
@@ -123,6 +130,12 @@ export async function neededFaults(
     allClues: [...ofHazard, ...shown.flatMap(cluesOf)],
     isOfOmittedFault: ({ record }) => isLostTo(run, record, struck) && !isLostTo(run, record, shown),
   };
+}
+
+/** Whether a record tells what a file has lost in this crash. */
+function isDamageOf({ planned, strike: { hosts, from, to } }: Struck, record: StoryRecord): boolean {
+  const isDuring = hosts.includes(record.host) && from <= record.time && record.time <= to;
+  return definitionOf(planned.fault.kind).crash === true && is(record, ...FILE_LOSSES) && isDuring;
 }
 
 /** Returns a function that runs the plan with some of its faults, but never twice with the same ones. */

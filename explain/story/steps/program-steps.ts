@@ -27,22 +27,22 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   const start = own.findLast((record) => is(record, "host-started"));
   const isStarting = !own.some((record) => is(record, "node-ready") && record.incarnation === end.incarnation);
   const lines = linesBefore(run, host, end);
-  const fatal = lines.findLast(({ data }) => data.line === end.data.fatal);
+  const { panic, fatal } = end.data;
   const failures = own.filter(
-    (record) => record.time === time && is(record, "last-failed-call", "earlier-failed-call"),
+    (record) => fatal === undefined && record.time === time && is(record, "last-failed-call", "earlier-failed-call"),
   );
-  // Without a fatal line, the last words are all that the program has said of its end.
+  // The end quotes a panic or a fatal line. Without either, the last words are all that the program has said of its end.
   const lastWords = fatal === undefined ? new Map(lines.map((line) => [line.data.stream, line])).values() : [];
   return {
     clues: [
       { record: end, weight: Weight.ESSENTIAL, wrong: true },
-      ...(fatal === undefined ? failures : [fatal]).flatMap((line) => clueAt(line, Weight.FIRST)),
-      ...[...lastWords].flatMap((line) => clueAt(line, Weight.ESSENTIAL)),
+      ...[...lastWords].flatMap((line) => clueAt(line, panic === undefined ? Weight.FIRST : Weight.ESSENTIAL)),
+      ...failures.flatMap((call) => clueAt(call, Weight.FIRST)),
       ...clueAt(isStarting ? start : arrivalBehind(run.trace, end), Weight.ESSENTIAL),
     ],
     // A line of a log is only evidence, and a call may have failed harmlessly, so neither is given as the cause.
-    why: end.data.panic === undefined ? undefined : eventAt(end),
-    seen: eventAt(fatal ?? failures.at(-1) ?? end),
+    why: panic === undefined ? undefined : eventAt(end),
+    seen: eventAt(failures.at(-1) ?? end),
   };
 }
 
@@ -141,11 +141,13 @@ function listLines(
   const rare = listLogSteps(run, [...hosts.map((host) => ({ ...at, host })), ...starts], since, until);
   const all =
     lines.length <= MAX_LINES ? omitErrorsOfTransactions(run, lines).filter(({ index }) => index <= until) : [];
-  return [
+  const clues = [
     // A failure that the program has survived already quotes its stack.
     ...rare.filter(({ record }) => !is(at, "handler-panicked") || "level" in record.data),
     ...all.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
+  // The marked step quotes these lines itself.
+  return clues.filter(({ record: { data } }) => data.line !== at.data.fatal && data.line !== at.data.error);
 }
 
 /**

@@ -33,7 +33,10 @@ function wordEvent({ hosts: host, data }: EventFact, { names, finding, explained
   // People need all reasons for a decision only if the story could not explain a broken promise.
   const omitsReasons = names !== undefined && (finding === undefined || explained === true);
   const isOfSeveral = host.length > 1 && data.kind === "host-lost-power";
-  const event = isOfSeveral ? checkedMessage("event-hosts-lost-power", {}) : messageOf(data, omitsReasons);
+  const plain = isOfSeveral ? checkedMessage("event-hosts-lost-power", {}) : messageOf(data, omitsReasons);
+  // A shortened story may lack the steps of the log, so the end of a program quotes its fatal line itself.
+  const line = data.kind === "program-ended" ? data.fatal : undefined;
+  const event = line === undefined ? plain : phrase("after-fatal-line", { event: plain, line });
   // The text of a shard event already names the group.
   const group = data.kind.startsWith("shard-") ? undefined : data.group;
   return phrase(group === undefined ? "event" : "event-in-group", { host, group, event });

@@ -1,12 +1,11 @@
 /** Words the facts about faults, operations, and the logs and statements of programs. */
+import type { FileFact } from "../files/facts.ts";
 import type { FaultFact, ProgramFact } from "../on-the-way/facts.ts";
-import { FILE_WORDINGS } from "./files.ts";
 import { phrase, type Part, type Wordings } from "./phrase.ts";
 
 const MAX_QUOTED = 110;
 
-export const PROGRAM_WORDINGS: Wordings<ProgramFact> = {
-  ...FILE_WORDINGS,
+export const PROGRAM_WORDINGS: Wordings<Exclude<ProgramFact, FileFact>> = {
   fault: wordFault,
   "program-struck": ({ hosts: host, program, isKilled }) =>
     phrase(isKilled ? "why-program-killed" : "why-program-paused", { host, program }),

@@ -6,6 +6,7 @@ import { shownParams } from "../../wording/record-message.ts";
 import { MACHINE_FIELDS, type Fact } from "../fact.ts";
 import { COMMON_WORDINGS } from "./common.ts";
 import { COPY_WORDINGS } from "./copies.ts";
+import { FILE_WORDINGS } from "./files.ts";
 import { join, type Part } from "./phrase.ts";
 import { plainHost, plainMessage, plainName, plainQuotation, type Naming } from "./plain-names.ts";
 import { PROGRAM_WORDINGS } from "./programs.ts";
@@ -18,6 +19,7 @@ const WORDINGS = {
   ...STATE_WORDINGS,
   ...PROTECTION_WORDINGS,
   ...PROGRAM_WORDINGS,
+  ...FILE_WORDINGS,
 } as Readonly<Record<string, (fact: Fact, naming: Naming) => Part>>;
 
 /** The slots that hold a client's key or value. A slot with the format `value` or `is` does so under any name. */

@@ -3,7 +3,7 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
 import { notesOf } from "../../../../explain/story/words/notes.ts";
 import { storyOfRun, toldRunOf } from "../../../../explain/story/story-of-run.ts";
-import { describeExt4, tryExt4 } from "../../../../explain/story/reruns/try-remedy.ts";
+import { tryExt4 } from "../../../../explain/story/reruns/try-remedy.ts";
 import { drawPlan } from "../../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../../runs/plans/plan-schema.ts";
 import { completeScenario } from "../../../../scenarios/definition/complete-scenario.ts";
@@ -14,6 +14,7 @@ import { planned } from "../../../runs/support/struck-cluster.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { pattern, saying } from "../../../support/saying.ts";
 import { told } from "../told.ts";
+import type { Ext4Rerun, Story } from "../../../../explain/story/story.ts";
 
 type FileSystem = "posix" | "ext4";
 
@@ -115,6 +116,7 @@ test("a crash at another place on ext4 is another finding, as it is for a hunt",
 
 test("runs on ext4 without the finding do not clear a design, and another finding there counts", () => {
   const rerun = { runs: 1, recurs: false, posixOnlyLoss: false };
+  const describeExt4 = (ext4: Ext4Rerun) => notesOf({ steps: [], ext4 } as unknown as Story).at(-1);
   expect(describeExt4(rerun)).toMatchObject({
     id: "story-note-posix-open",
     params: { tried: "story-note-ext4-tried" },

@@ -33,9 +33,9 @@ function tellForgetful(clients: ClientPlan[], faults: Plan["faults"] = [], store
 
 const writes = (count: number, key: string) => Array.from({ length: count }, (_, at) => write(key, `${key}-${at}`));
 
-function listWritten({ steps }: Story): unknown[] {
-  const parts = steps.flatMap(({ message }) => listParts(message));
-  return parts.filter(({ id }) => id === "event-client-wrote").map(({ params }) => params["value"]);
+function listWritten(story: Story): unknown[] {
+  const events = listFacts(story).flatMap((fact) => (fact.kind === "event" ? fact.data : []));
+  return events.filter(({ kind, op }) => kind === "client-answered" && op === "write").map(({ value }) => value);
 }
 
 test("the story of a short run has every write of its key, and the terminal counts those that do not fit", async () => {

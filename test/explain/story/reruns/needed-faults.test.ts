@@ -101,3 +101,30 @@ test.each([
   expect(summary.excludable).toEqual(each.excludable);
   expect(tried.filter((kept) => kept.length === 1 && kept[0] === kill)).toHaveLength(1);
 });
+
+test.each([
+  { when: "no further run can tell", lostAt: 50, recurs: () => undefined },
+  { when: "either would do", lostAt: 30, recurs: (kept: object[]) => (kept.length > 0 ? "same" : "no") },
+])("of two power losses, a story leads with the one whose damage it shows, if $when", async ({ lostAt, recurs }) => {
+  const times = [20, lostAt, 51, 100];
+  const records = traceOf([
+    ["client", "client-answered", { node: "n" }],
+    ["n", "disk-lost-bytes", { path: "/log" }],
+    ["n", "host-started", {}],
+    ["client", "client-answered", { node: "n" }],
+  ]).map((record, at) => ({ ...record, time: times[at] }));
+  const run = {
+    trace: { records },
+    operations: Array.from({ length: 100 }, () => ({ by: "client" })),
+    machines: { nodes: ["n"] },
+    faults: [30, 50].map((from) => ({
+      planned: { fault: { kind: "power-loss" } },
+      fate: "fired",
+      strike: { hosts: ["n"], from, to: from + 1 },
+    })),
+    recursWith: (kept: object[]) => Promise.resolve(recurs(kept)),
+  };
+  const clues = records.flatMap((record) => clueAt(record, Weight.ESSENTIAL));
+  const { shown } = await neededFaults(run, { kind: "lost-write", time: 100 }, clues, true);
+  expect(shown[0].strike.from).toBe(lostAt);
+});

@@ -218,7 +218,7 @@ test("an adapter's write skew has its statements, and each edge leads from a rea
   );
   expect(story.name).toBe("write-skew");
   expect(listArrows(story)).toEqual(WRITE_SKEW_ARROWS);
-  expect(story.steps.map(({ message }) => message.params["transaction"])).toEqual([1, 0]);
+  expect(story.steps.map(({ fact }) => (fact.kind === "labelled" ? fact.transaction : undefined))).toEqual([1, 0]);
   expect(storyJson(story, "en")).toMatchObject({
     statements: {
       transactions: [

@@ -3,7 +3,7 @@ import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { ProgramLog } from "../../../../programs/server/program-log.ts";
 import { eventAt } from "../../../../explain/story/clues.ts";
 import type { ToldRun } from "../../../../explain/story/told-run.ts";
-import { say } from "../../../../messages/render.ts";
+import { render, say } from "../../../../messages/render.ts";
 import { pattern, saying } from "../../../support/saying.ts";
 import { traceOf } from "../../support/trace-of.ts";
 import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
@@ -13,6 +13,7 @@ import { CLIENT_PORT } from "../../../../topologies/serving/protocol.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { planOf, textOf, traceRun } from "../told.ts";
 import { word } from "../../../../explain/story/words/word.ts";
+import { decisiveStep, type Story } from "../../../../explain/story/story.ts";
 
 const steps = [
   { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
@@ -21,7 +22,7 @@ const steps = [
 const powerLoss = { at: 100_000_000, lasts: 1000, on: { role: "primary", choice: 0 }, fault: { kind: "power-loss" } };
 
 /** Tells a write, a power loss and a read as if the design were a compiled program, so that no compiler is needed. */
-async function tell(serve: Design["serve"], kind: string, event: string): Promise<string> {
+async function tellStory(serve: Design["serve"], kind: string, event: string): Promise<Story> {
   const design = completeTopology({ operations: ["read", "write"], serve });
   const work = { topology: design.id, clients: [{ name: "c", workload: "register", steps }], faults: [powerLoss] };
   const run = await findSeed(
@@ -29,9 +30,10 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
     ({ hasTopic, events }) => hasTopic && events(event).length > 0,
   );
   const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };
-  const story = await tellFinding(compiled, run.finding, undefined, true);
-  return textOf(story);
+  return tellFinding(compiled, run.finding, undefined, true);
 }
+
+const tell = (...all: Parameters<typeof tellStory>): Promise<string> => tellStory(...all).then(textOf);
 
 /** Returns the lines of a program's log that a story quotes. */
 function listLogged(story: string): string[] {
@@ -80,7 +82,19 @@ test("a failed start is told by its first fatal line, which is no cause, and not
     throw new Error(log.reportEnd({ status: 1 }));
   };
   const story = await tell(serve, "node-crashed", "program-ended");
-  expect(listLogged(story)).toEqual(["Can't handle format 12", "F> no data", "F> no data"]);
+  expect(listLogged(story)).toEqual(["Can't handle format 12"]);
+  expect(story).toMatch(saying("story-after-fatal-line", { line: "F> no data" }));
+});
+
+test.each(["panic: no log", "FATAL: no log"])("the step that every shortened story keeps quotes “%s”", async (line) => {
+  const serve: Design["serve"] = (host) => {
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    const log = new ProgramLog(host);
+    for (const each of ["opening", line, "shutting down"]) log.add(each);
+    throw new Error(log.reportEnd({ status: 2 }));
+  };
+  const story = await tellStory(serve, "node-crashed", "program-ended");
+  expect(render(word(decisiveStep(story).fact), "en")).toContain(line);
 });
 
 test("a line from long before a silent exit is not given as its cause", async () => {
