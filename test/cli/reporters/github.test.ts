@@ -171,3 +171,14 @@ test("an error is reported if the summary cannot be written", () => {
   const reporter = new GitHubReporter(textTerminal(), join(temporary(), "missing/summary.md"));
   expect(() => reporter.end(broken)).toThrow(OutputError);
 });
+
+test("the error of a crash is in its annotation and in the job's summary, also without a story", () => {
+  const file = join(temporary(), "summary.md");
+  const crash = { id: "finding-node-crashed", params: { host: "n0", error: "panic: no log" } };
+  const out = textTerminal();
+  new GitHubReporter(out, file).end(
+    reportOf([[single, [{ ...violating(1, { kind: "node-crashed", claim: undefined }), crash }]]]),
+  );
+  expect(out.text).toContain("panic: no log");
+  expect(readFileSync(file, "utf8")).toContain("panic: no log");
+});

@@ -91,3 +91,9 @@ test("the class of a design from a file has no dot, at which Jenkins would split
   const classes = xmlOf({ ...report, entries }).match(/(?<=classname=")[^"]*/g);
   expect(classes).toEqual(["designs/v1_2_mjs:fast"]);
 });
+
+test("the error of a crash is in its case, also without a story", () => {
+  const crash = { id: "finding-node-crashed", params: { host: "n0", error: "panic: no log" } };
+  const run = { ...violating(1, { kind: "node-crashed", claim: undefined }), crash };
+  expect(xmlOf(reportOf([[single, [run]]]))).toContain("panic: no log");
+});
