@@ -16,7 +16,7 @@ import { severityOfData, severityOfFinding, severityOfHarm } from "../report/sev
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import { countUntestedRuns, type DataSummary } from "../runs/results/data-tally.ts";
 import { total } from "../runs/results/tested.ts";
-import { mainHarm, type DataState, type JudgedHarm } from "../runs/judge/data-outcome.ts";
+import { mainHarm, type DataState, type FoundHarm, type JudgedHarm } from "../runs/judge/data-outcome.ts";
 import { printWrapped, type Terminal } from "./terminal.ts";
 import { countRow, printShortList, withSeed } from "./print-tested.ts";
 
@@ -43,13 +43,19 @@ const DATA_LINES = 2;
 /** Prints what happened to the data of one run. Each harm has the mark that the table of hazards gives it. */
 export function printDataOfRun(out: Terminal, run: DataOfRun, verbose = false): void {
   const { data } = run;
-  const lines = data.harms.map((harm) => ({
+  // One lost or resurrected value can count for two harms, whose lines would say the same.
+  const nameOf = ({ harm, allowed, evidence: { finding } }: FoundHarm): string => {
+    const name = finding.name ?? finding.kind;
+    return !allowed && (name === "lost-write" || name === "resurrected-value") ? name : harm;
+  };
+  const harms = data.harms.filter((harm) => data.harms.find((each) => nameOf(each) === nameOf(harm)) === harm);
+  const lines = harms.map((harm) => ({
     severity: severityOfFinding(harm.evidence.finding.name, harm),
     text: describeFoundHarm(harm, out.language),
   }));
   if (mainHarm(data) === undefined)
     lines.unshift({ severity: severityOfData(data), text: describeDataOfRun(run, out.language) });
-  printDataLines(out, lines, data.harms, verbose);
+  printDataLines(out, lines, harms, verbose);
 }
 
 /** Prints in how many runs each harm showed, or else in how many the data was safe. */

@@ -1,5 +1,5 @@
 /** Words what a message or a file contains: its type and the changes that it carries, and then its other fields. */
-import { fieldsOf, isOnlyTransport } from "../../../host/message-name.ts";
+import { decodedValue, fieldsOf, isOnlyTransport } from "../../../host/message-name.ts";
 import { contentText } from "../../contents/content-text.ts";
 import { isContentBytes, isContentOmission, type ContentValue } from "../../contents/contents.ts";
 import { shorten } from "../../contents/limits.ts";
@@ -7,13 +7,17 @@ import { isUntyped, nameMessageOf } from "../../wording/message-name.ts";
 import type { Content } from "../fact.ts";
 import { phrase, type Part } from "./phrase.ts";
 import { shortenHttp } from "../../wording/shorten-http.ts";
+import { encodeUtf8 } from "../../../host/utf8.ts";
+import { checkedMessage } from "../../../messages/english.ts";
 
 /** A longer list keeps only its ends. The row of the message in the timeline has all of it. */
 const MAX_ITEMS = 4;
+/** The same holds for a longer list or map within a field. */
+const MAX_NESTED_LENGTH = 60;
 
 /** @param from the sender, which is named before the further fields */
 export function wordContent({ data, carries, body: whole }: Content, from?: string): Part {
-  const body = typeof whole === "string" ? shortenHttp(whole, data?.name) || undefined : whole;
+  const body = typeof whole === "string" ? readText(shortenHttp(whole, data?.name)) : (whole ?? undefined);
   const header = [data?.aboutType, data?.aboutKey, data?.detail, data?.from, data?.to];
   const details = wordFields([body], [...header, ...carries.flatMap(({ key, value }) => [key, value])]);
   const what = wordSubject({ data, carries });
@@ -22,8 +26,14 @@ export function wordContent({ data, carries, body: whole }: Content, from?: stri
   return details === undefined ? sent : phrase("content-details", { what: sent, details });
 }
 
+/** The body of an HTTP message is often JSON. */
+function readText(text: string): ContentValue | undefined {
+  return text === "" ? undefined : (text.startsWith("{") && (decodedValue(encodeUtf8(text)) as ContentValue)) || text;
+}
+
 function wordSubject({ data, carries }: Pick<Content, "data" | "carries">): Part {
-  if (carries.length === 0) return data && nameMessageOf(data);
+  if (carries.length === 0)
+    return data && (isOnlyTransport(data.aboutType) ? checkedMessage("message-untyped") : nameMessageOf(data));
   const changes = carries.length > MAX_ITEMS ? phrase("content-changes", { count: carries.length }) : carries;
   if (data === undefined || isUntyped(data) || isOnlyTransport(data.aboutType)) return changes;
   // The changes already name the key and the value.
@@ -50,12 +60,18 @@ function listFields(value: ContentValue, known: readonly unknown[]): string[] {
     // The other fields of an entry that carries a change, such as its version, belong to that change.
     const [only, ...more] = [field].flat();
     const isEntry = more.length === 0 && Object.values(fieldsOf(only)).some((each) => isKnown(each, known));
-    return isEntry ? listFields(only as ContentValue, known) : `${contentText(name)} ${quote(field)}`;
+    return isEntry ? listFields(only as ContentValue, known) : `${contentText(name)} ${quoteField(field)}`;
   });
 }
 
+function quoteField(value: ContentValue): string {
+  const text = quote(value);
+  return typeof value === "object" && text.length > MAX_NESTED_LENGTH ? `${text.slice(0, MAX_NESTED_LENGTH)}…` : text;
+}
+
+/** An adapter may put a folder before a client's key. */
 function isKnown(value: unknown, known: readonly unknown[]): boolean {
-  return typeof value === "string" && known.includes(value);
+  return typeof value === "string" && (known.includes(value) || known.includes(value.slice(value.indexOf("/") + 1)));
 }
 
 /** A protocol such as that of Redis ends each word with a line break, whose escapes would hide the words. */

@@ -129,3 +129,15 @@ test("a replay names the faults of its plan that were withheld", async () => {
   expect(report.faults.map(({ fate }) => fate)).toEqual(["withheld"]);
   expect(linesOf(report).join(" ")).toMatch(saying("summary-withheld", { count: 1, all: 1 }));
 });
+
+test("a lost write that also counts as a stale read gets one line", async () => {
+  const report = await runOn(
+    scripted(() => answered()),
+    plan,
+  );
+  const [found] = report.data.harms;
+  const evidence = { ...found.evidence, finding: { ...found.evidence.finding, name: "lost-write" } };
+  const harms = ["lost-writes", "stale-reads"].map((harm) => ({ ...found, harm, evidence, allowed: false }));
+  const linesWith = (some: unknown[]) => linesOf({ ...report, data: { state: "broken", harms: some } } as RunReport);
+  expect(linesWith(harms)).toEqual(linesWith(harms.slice(0, 1)));
+});

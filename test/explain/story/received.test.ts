@@ -24,6 +24,8 @@ test("a message reads as its type and its writes, and then as the fields that ad
     received("Append", { term: 2, entries: [{ ...write, index: 5 }] }, [toChange(write)]),
     received("Vote", { type: "Vote", term: 2, granted: true }),
     received("{round}", { round: 3 }),
+    received("Done", null),
+    received("POST /append", 'POST /append HTTP/1.1\r\n\r\n{"key":"text/a","from":17}', [toChange(write)]),
   ];
   expect(messages.map((fact) => render(word(fact, { names })))).toMatchInlineSnapshot(`
     [
@@ -32,6 +34,8 @@ test("a message reads as its type and its writes, and then as the fields that ad
       "node-2 got Append with x = 1 from node-1 (term 2, index 5)",
       "node-2 got Vote from node-1 (term 2, granted true)",
       "node-2 got a message from node-1 (round 3)",
+      "node-2 got Done from node-1",
+      "node-2 got POST /append with x = 1 from node-1 (from 17)",
     ]
   `);
 });
