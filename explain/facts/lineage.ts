@@ -56,6 +56,10 @@ export class Lineage {
   private readonly opened = new Map<string, number>();
   /** The replicas whose next store of the key is a step of a move, and no change by a client. */
   private readonly moving = new Map<string, "copied" | "cleared">();
+  /** When each change of a sharded cluster was committed. Its other groups store it later, when they release their locks. */
+  private readonly commits = new Map<string | undefined, number>();
+  /** For a replica that has just released the key, the time of that commit. */
+  private readonly released = new Map<string, number | undefined>();
   /** The record in which each replica last opened a database. */
   private readonly lastOpened = new Map<string, StoryRecord>();
   /** The copy that a replica has opened beside its own database. It answers from the old one until it installs the copy. */
@@ -123,8 +127,16 @@ export class Lineage {
     else if (kind === "full-sync-installed") this.install(record);
     else if (MOVES.has(kind) && namesKey(record, this.place.key))
       this.moving.set(nameOf(replicaOf(record)), kind === "shard-fill" ? "copied" : "cleared");
+    else if (is(record, "shard-change", "shard-release")) this.followChange(record);
     else if (kind === "checkpoint-created")
       this.checkpoints.push({ record, content: this.contents.get(databaseOf(record)) ?? [] });
+  }
+
+  private followChange(record: StoryRecord): void {
+    const { kind, change } = record.data;
+    if (kind === "shard-change" && !this.commits.has(change)) this.commits.set(change, record.time);
+    if (namesKey(record, this.place.key))
+      this.released.set(nameOf(replicaOf(record)), kind === "shard-release" ? this.commits.get(change) : undefined);
   }
 
   /** Whether a write that a recovery has found in the log never became visible before the crash. */
@@ -146,6 +158,7 @@ export class Lineage {
     const database = databaseOf(record);
     this.lastWritten = [...(this.contents.get(database) ?? []), { sequence: Number(record.data.sequence), version }];
     this.contents.set(database, this.lastWritten);
+    this.released.delete(replica);
     this.hold(record, version, version === moved ? (move ?? "stored") : "stored");
   }
 
@@ -179,11 +192,13 @@ export class Lineage {
 
   /** Finds the operation behind a store. @param again whether to search those that have produced a version already */
   private changeBehind(
-    { time }: StoryRecord,
+    store: StoryRecord,
     before: Version,
     value: string,
     again: boolean,
   ): RecordedOperation | undefined {
+    // A client may have its answer before the release, and another one may have begun an equal change by then.
+    const time = this.released.get(nameOf(replicaOf(store))) ?? store.time;
     const fitting = this.changes.filter(
       (change) =>
         change.invoked <= time &&

@@ -146,5 +146,8 @@ function groupOf(path: string): number | undefined {
 
 /** Leaves out the parts of a path that only say where a design keeps the field. */
 function shortPath(path: string): string {
-  return path.replace(/^(groups|ownerships)\.\d+\./, "").replace(/^(fields|core)\.(configuration\.)*/, "");
+  return path
+    .replace(/^(groups|ownerships)\.\d+\./, "")
+    .replace(/^(fields|core)\./, "")
+    .replace(".configuration.", ".");
 }

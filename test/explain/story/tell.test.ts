@@ -80,6 +80,15 @@ describe("a value that is wrong", () => {
     expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
   });
 
+  test("has half of the transfer that was given up, and an equal one is not blamed", { tags: ["slow"] }, async () => {
+    const { story } = await told(planOf("cut-transfers", "sharded:read-index+SR-34", 1));
+    expect(story.why.kind).toBe("why-half-stored");
+    const commands = listFacts(story).flatMap((fact) => (fact.kind === "event" && fact.data.entry ? fact.data : []));
+    const changeOf = (kind: string) => commands.find((data) => data.kind === kind)?.change;
+    expect(changeOf("shard-give-up")).toBeDefined();
+    expect(changeOf("shard-change")).toBe(changeOf("shard-give-up"));
+  });
+
   test("stayed with the former owner of a range", { tags: ["slow"] }, async () => {
     const plan = withOwnTimeout(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1));
     // With balanced leaders, this seed takes another course, and its loss has another explanation.
