@@ -13,6 +13,7 @@ import raft from "../cli/project/templates/designs/raft.ts";
 import { completeTopology, type Design } from "../topologies/definition/design.ts";
 import { liesOfStory } from "./report-ui/story/story-lies.ts";
 import { outcomeOf, recorded } from "./explain/support/recorded.ts";
+import { word } from "../explain/story/words/word.ts";
 
 const [SEEDS, SLOW] = [10, { tags: ["slow"] }];
 
@@ -25,27 +26,24 @@ async function findLoss(scenario: string, id: string, design: Design, sought = "
     const run = await recorded(scenario, id, seed);
     expect([...liesOfStory(run, run.story as Story, healedAt)]).toEqual([]);
     const told = run.story?.steps.flatMap((step) => [step, ...(step.causes ?? [])]);
-    return { run, steps: told?.map(({ message }) => render(message)).join("\n") };
+    return { run, steps: told?.map(({ fact }) => render(word(fact))).join("\n") };
   }
   throw new Error(`${scenario} finds no ${sought} of ${id}`);
 }
 
 test("a Kafka follower truncates a write and takes over, in the story and in the picture", SLOW, async () => {
   const { run, steps } = await findLoss("hazard-crash", "./kafka.ts", kafka("high-watermark"));
-  expect(steps).toMatch(/(node-\d): decides truncate: to-high-watermark.*\1 truncates.*\1: takes over, without/s);
+  expect(steps).toMatch(/(node-\d): decides truncate: to-high-watermark.*\1 truncates.*\1 takes over as .*, without/s);
   expect(run.story?.cause?.kind).toBe("led-after-loss");
-  const { host: successor, key, value } = run.story?.why.params ?? {};
+  const takeover = run.story?.steps.find(({ fact }) => fact.kind === "took-over" && fact.lacks);
+  const [[successor], { key, value }] = [takeover.hosts, run.story.copies];
   const cutRecord = run.story?.copies?.changes.find(({ host, lostBy }) => host === successor && lostBy)?.record;
-  const takeoverRecord = run.story?.steps.find(({ message }) => message.id === "story-without")?.record;
   const film = new Film(run, { keys: [String(key)] });
   const entryAt = (record: number) => {
     const node = film.at(record).nodes.find(({ host }) => host === successor);
     return node?.stores[0]?.log?.find(({ pairs }) => pairs[0]?.value === value)?.state;
   };
-  expect([film.index.startOfStep(Number(cutRecord)) - 1, Number(takeoverRecord)].map(entryAt)).toEqual([
-    "durable",
-    "lost",
-  ]);
+  expect([film.index.startOfStep(Number(cutRecord)) - 1, takeover.record].map(entryAt)).toEqual(["durable", "lost"]);
 });
 
 test("a stalled SlateDB writer takes the place of a fence that the collector has deleted", SLOW, async () => {

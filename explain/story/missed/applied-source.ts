@@ -248,7 +248,7 @@ function fromFiles({ run, host, first, at, since, name: change }: StoredMiss, ob
   const checked = clueAt(asked, Weight.IMPORTANT, asked && { kind: "checks-file", host, file: fileIn(asked) ?? "" });
   const about = { host, writer: first.host, change, age: since - first.time, file: String(misled?.data.file ?? "") };
   const flushedAt = flushed?.time ?? Infinity;
-  const isShown: Partial<Record<OldFiles, boolean>> = {
+  const isShown: Partial<Record<OldFiles, boolean | undefined>> = {
     "table-skipped": misled && run.trace.causalPast(at.event).has(misled.event),
     cached: misled && misled.time - Number(misled.data.age) < flushedAt,
     "older-files": flushedAt <= since,

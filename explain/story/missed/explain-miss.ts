@@ -88,8 +88,10 @@ function explainTakeover(miss: Miss, found: MissCause, leader: Reign, insight: I
   const relied = found.losers.filter((each) => timeLoss(miss, each) !== "got-later");
   const deposed = isBeforePromise || !isReplicated(holdings, promise.reply) ? findPromiser(miss) : undefined;
   const own = relied.find((each) => each.host === host);
+  // Two leaders of one epoch make logs that look alike, which no voter can tell apart. A story of servers notes them.
+  const shared = findSharedEpoch(miss, leader);
   const cause =
-    findVotes(miss, leader) ??
+    (shared ? (miss.run.isCompiled ? undefined : shared) : findVotes(miss, leader)) ??
     describeLoss(miss, own, relied) ??
     deposed ??
     insight.cause ??
@@ -108,26 +110,38 @@ function explainAnswer(miss: Miss, { kind, holding }: MissCause, insight: Insigh
   if (loss) return { cause: loss, outcome: holdings.stores.length > 1 && !isCompared ? [shown] : [] };
   if (isCompared) return { cause: undefined, outcome: [shown] };
   // A lag does not explain a change that is still missing at the end of a run.
-  const [heard, early] = miss.isLasting ? [] : [insight.heard, findNewLeader(miss)];
+  const [heard, early] = miss.isLasting ? [] : [insight.heard, isHeld(holding) ? findNewLeader(miss) : undefined];
   const reader = findDeposed(holdings.reigns, answer, "answered");
   if (reader) return { cause: reader, outcome: heard ? [heard] : [] };
+  if (early) return { cause: early, outcome: [] };
   if (promiser && isLacked(holding) && !isReplicated(holdings, promise.reply))
     return { cause: promiser, outcome: [shown] };
-  return { cause: undefined, outcome: [shown, early ?? heard ?? []].flat() };
+  return { cause: undefined, outcome: heard ? [shown, heard] : [shown] };
 }
 
 function findPromiser({ holdings, promise, promisedBy }: Miss) {
   return promisedBy === "applied" ? undefined : findDeposed(holdings.reigns, promise, promisedBy);
 }
 
-/** A leader is new until it has completed a change of its own. */
-function findNewLeader({ run, holdings, answer: { host, request, answer } }: Miss): Outcome | undefined {
+/** Returns undefined unless another node has led the epoch of the promise too, before a leader of a later one. */
+function findSharedEpoch({ holdings: { reigns }, promise: { host, request } }: Miss, leader: Reign): Cause | undefined {
+  const epoch = reignAt(reigns, host, request)?.epoch;
+  const other = reigns.find(
+    (each) => each.epoch === epoch && each.host !== host && each.begin.index < leader.begin.index,
+  );
+  return epoch === undefined || epoch === leader.epoch
+    ? undefined
+    : other && { kind: "shared-epoch", host, other: other.host, epoch };
+}
+
+/** A successor is new until it has completed a change of its own. */
+function findNewLeader({ run, holdings, promise, answer: { host, request, answer } }: Miss): Cause | undefined {
   const begun = reignAt(holdings.reigns, host, answer)?.begin.time ?? -1;
   const hasChanged = run.operations.some(
     ({ readOnly, outcome, invoked, completed }) =>
       !readOnly && outcome === "ok" && invoked > begun && completed < request.time,
   );
-  return begun > holdings.change.invoked && !hasChanged
+  return begun > holdings.change.invoked && host !== promise.host && !hasChanged
     ? { kind: "new-leader", host, age: answer.time - begun }
     : undefined;
 }

@@ -95,6 +95,9 @@ export type Cause =
       /** A store has written what came after the change. Without `later`, it had got the change too. */
       | { kind: "skipped"; host: string; from: string; later?: Change }
       | { kind: "not-kept"; event: Received; state: "unstored" | "unapplied" }
+      /** A new leader has the change, but answers without it `age` after its takeover. */
+      | { kind: "new-leader"; host: string; age: number }
+      | { kind: "shared-epoch"; host: string; other: string; epoch: number }
       | { kind: "sent-nothing"; writer: string; host: string }
       | { kind: "overwritten"; host: string; old: string }
       /** `purge` is a write about the key that no client had asked for. */
@@ -107,7 +110,6 @@ export type Outcome =
   | Readonly<
       | { kind: "led-without"; host: string; leader: Lead; isBeforePromise: boolean }
       | { kind: "shown-without"; host: string; state: HoldingState | "only-logged"; isCompared: boolean }
-      | { kind: "new-leader"; host: string; age: number }
     >;
 
 /** A node has answered two leaders of one epoch. `write` is its last one before a restart in between. */

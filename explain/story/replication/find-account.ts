@@ -55,7 +55,7 @@ export function findAccount(cluster: Cluster, finding: Finding, { clues, missed 
   const answer = findDecision(cluster, carriers, read);
   if (answer === undefined) return undefined;
   const wrong = { cluster, carriers, read, answer, end };
-  if (isSum) return explainWrongSum(wrong, key) ?? showSum(wrong);
+  if (isSum) return explainWrongSum(wrong, key) ?? showWrongSum(wrong);
   if (change === undefined || change.readOnly) return undefined;
   const isAcknowledged = change.outcome === "ok" && change.completed <= read.invoked;
   const witness = isAcknowledged ? undefined : missed?.witness;
@@ -127,11 +127,6 @@ function explainWrongSum(wrong: WrongRead, key: string): Account | undefined {
   return refused && explainChange(wrong, refused);
 }
 
-function showSum(wrong: WrongRead): Account | undefined {
-  const sum = showWrongSum(wrong.cluster, wrong.carriers, wrong.read);
-  return sum && withOperations(wrong, sum.account, sum.operations);
-}
-
 function withOperations({ cluster, read }: WrongRead, account: Account, others: readonly RecordedOperation[]): Account {
   const { run } = cluster;
   const clues = [read, ...others].flatMap((operation, at) =>
@@ -147,17 +142,12 @@ const MAX_OPERATIONS = 10;
 /** More messages than this would not fit into a story, and a part of them might mislead. */
 const MAX_EXCHANGED = 14;
 
-interface SumAccount {
-  readonly account: Account;
-  /** The operations to show besides the wrong read, the most important first. */
-  readonly operations: readonly RecordedOperation[];
-}
-
 /**
  * Shows the last operations before the first wrong sum, what the nodes told each other during those increments, and what
  * they wrote. Returns undefined without an increment.
  */
-function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperation): SumAccount | undefined {
+function showWrongSum(wrong: WrongRead): Account | undefined {
+  const { cluster, carriers, read } = wrong;
   const { run, stores } = cluster;
   const key = read.key ?? "";
   const own = run.operations.filter((each) => each.workload === "counter" && each.key === key);
@@ -180,29 +170,19 @@ function showWrongSum(cluster: Cluster, carriers: Carriers, read: RecordedOperat
   const writes = during.filter(
     (each) => is(each, "file-written") && carriers.namesKey(each) && restarted.includes(each.host) && shown.length > 0,
   );
-  const states = stores.flatMap(
-    (host) =>
-      recordsIn(run, 0, first.invoked).findLast(
-        (each) => each.host === host && is(each, "file-written") && carriers.findState(each),
-      ) ?? [],
-  );
   const isMissing = explainSum(first, key, own) === "missing";
   const account: Account = {
     fact: undefined,
     isCause: false,
     clues: [
-      ...(first === read ? states : []).map((write) => quotingStep(cluster, write, carriers.findState(write))),
       // The last round has made the wrong sum, and no round can be understood without the faults.
       ...shown.toReversed().map((arrival) => hearingStep(cluster, arrival, Weight.IMPORTANT)),
-      ...writes
-        .filter((write) => first !== read || !states.includes(write))
-        .slice(0, MAX_EXCHANGED / 2)
-        .map((write) => quotingStep(cluster, write, carriers.findLastText(write))),
+      ...writes.slice(0, MAX_EXCHANGED / 2).map((write) => quotingStep(cluster, write, carriers.findLastText(write))),
       ...listRoleSteps(cluster, since, end),
     ],
     spans: [[since, end.time]],
     turns: [...restarts, ...during.filter(isDown)],
     unexplainedLoss: isMissing ? increments.findLast(({ outcome }) => outcome === "ok") : undefined,
   };
-  return { account, operations: operations.filter((each) => each !== read).reverse() };
+  return withOperations(wrong, account, operations.filter((each) => each !== read).reverse());
 }

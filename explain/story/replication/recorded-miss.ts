@@ -1,5 +1,4 @@
 /** Gives a change that real servers have missed the steps and the causes that only their messages and files show. */
-import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
@@ -8,11 +7,10 @@ import { explainMiss } from "../missed/explain-miss.ts";
 import type { Heard } from "../missed/facts.ts";
 import { findCause, isReplicated, listNewReigns, type MissCause } from "../missed/find-cause.ts";
 import { isHeld, isLacked, listHoldings } from "../missed/holdings.ts";
-import { listSupport } from "../missed/takeovers.ts";
 import type { Account, RecordedMiss } from "./cluster.ts";
 import { tellLaterChange } from "./later-changes.ts";
 import { tellOlderValue } from "./older-value.ts";
-import { hearingStep, listAwaitedSteps, listDropSteps, listSpreadSteps } from "./spread-steps.ts";
+import { listAwaitedSteps, listDropSteps, listSpreadSteps } from "./spread-steps.ts";
 import { listStepDowns, takeoverStep } from "./turn-steps.ts";
 
 const MAX_OTHER_TAKEOVERS = 2;
@@ -25,7 +23,7 @@ export function followRecording(miss: RecordedMiss): Account {
   const older = leader ? undefined : tellOlderValue(miss, holding);
   const own = older?.cause ? older : tellLaterChange(cluster, holdings, holding.host, turn);
   const conclusion = explainMiss(miss, cause, { cause: own.cause, heard: describeWait(miss, cause) });
-  const ofTurn = leader ? listSupportSteps(miss, leader) : older?.receipt ? [] : listAwaitedSteps(cluster, answer, []);
+  const ofTurn = leader || older?.receipt ? [] : listAwaitedSteps(cluster, answer, []);
   // After a takeover without the change, its last copy may be removed even later than the read.
   const last = leader ? listHoldings(holdings, cluster.run.trace.records.at(-1) ?? turn) : [holding];
   const removals = last.flatMap(({ loss }) => (loss?.how === "file-call" ? loss.record : []));
@@ -86,17 +84,6 @@ function listPromiseSteps(
   return (isRoutine || isHeld(holding)) && !hasEnded
     ? spread
     : [...listAwaitedSteps(cluster, promise, spread), ...spread];
-}
-
-/** If a store with the change has supported a leader without it, its message shows what the two have compared. */
-function listSupportSteps({ cluster, holdings }: RecordedMiss, leader: Reign): Clue[] {
-  const { run, stores } = cluster;
-  const support = listSupport(run, leader).filter((arrival) => {
-    const sent = sendingOf(run, arrival);
-    return stores.includes(sent.host) && isHeld(holdings.at(sent.host, sent));
-  });
-  const asked = support.slice(0, 1).flatMap((each) => arrivalBehind(run.trace, sendingOf(run, each)) ?? []);
-  return [...asked, ...support].map((arrival) => hearingStep(cluster, arrival));
 }
 
 /** Says on which other nodes a read has relied. */

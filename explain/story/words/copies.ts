@@ -3,6 +3,7 @@ import { isService } from "../../facts/traffic.ts";
 import type { FactOf } from "../fact.ts";
 import type { CopyFact, Holders, Lead, TookOver, Wrote } from "../missed/facts.ts";
 import { join, phrase, type Part, type Wordings } from "./phrase.ts";
+import { isHeld, isLacked } from "../missed/holdings.ts";
 
 export const COPY_WORDINGS: Wordings<CopyFact> = {
   lead: wordLead,
@@ -28,6 +29,7 @@ export const COPY_WORDINGS: Wordings<CopyFact> = {
   deposed: (fact) => phrase(`cluster-${fact.how}`, { ...fact, act: phrase(`cluster-act-${fact.act}`) }),
   "copies-lost": wordLoss,
   skipped: (fact) => phrase(fact.later ? "cluster-skipped" : "cluster-went-on", fact),
+  "shared-epoch": (fact) => phrase("cluster-both-led", fact),
   "not-kept": (fact) => phrase(`copies-left-${fact.state}`, fact),
   "older-came": ({ purge, ...fact }) =>
     join("sentences", [
@@ -95,9 +97,8 @@ function wordLoss(fact: FactOf<"copies-lost">): Part {
 function wordAnswer({ host, state, isCompared }: FactOf<"shown-without">): Part {
   if (state === "only-logged") return phrase("answered-unapplied", { host });
   const had = { host, state: phrase(`cluster-had-${state}`) };
-  if (isCompared) return phrase("cluster-compared", had);
-  if (state === "unknown" || state === "overtaken") return phrase("answered-without", { host });
+  if (isCompared) return phrase(isLacked({ host, state }) ? "compared-lacking" : "cluster-compared", had);
   if (state === "ignored") return phrase("cluster-answered", had);
-  const isHeld = ["synced", "unsynced", "unwritten", "received", "applied"].includes(state);
-  return phrase(isHeld ? "cluster-answered-despite" : "answered-lacking", had);
+  if (isHeld({ host, state })) return phrase("cluster-answered-despite", had);
+  return phrase(isLacked({ host, state }) && state !== "lost" ? "answered-lacking" : "answered-without", had);
 }

@@ -75,7 +75,9 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
   expect(verdict).toMatch(saying("data-harm-allowed", { harm: saying("harm-lost-writes-many", { count: /\d+/ }) }));
   expect(verdict).not.toMatch(/durable|holds/);
   // A step may go on in the next line, beside the lifelines.
-  expect(out.replaceAll(/\n\W+/g, " ")).toMatch(saying("story-message-carries", { key: "x", value: 1 }));
+  expect(out.replaceAll(/\n\W+/g, " ")).toMatch(
+    saying("story-message-carries", { change: "story-assignment", key: "x", value: 1 }),
+  );
 });
 
 test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {

@@ -7,7 +7,7 @@ import { textTerminal } from "../../../terminal/terminal.ts";
 import type { CopyRecord } from "../../../explain/facts/copy-record.ts";
 import { render, say } from "../../../messages/render.ts";
 import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
-import type { FactOf } from "../../../explain/story/fact.ts";
+import type { Fact, FactOf } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
@@ -16,7 +16,7 @@ import { ownTopologies } from "../../../scenarios/definition/own-topologies.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
 import { pattern, saying } from "../../support/saying.ts";
-import { listIds, listParts, textOf, type Run } from "../story/told.ts";
+import { listFacts, textOf, type Run } from "../story/told.ts";
 
 export function register(id: string, design: Design): string {
   ownTopologies.add(id, completeTopology({ ...design, id }));
@@ -145,15 +145,12 @@ async function expectTrueWait(story: Story, why: FactOf<"write-held-back">, run:
 
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
 export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
-  const parts = [story.why, ...(story.facts ?? [])].flatMap(listParts);
-  const promise = parts.find(({ id }) => id.startsWith("story-cluster-when-"));
-  const reply = run.trace.records[Number(promise.params["replyRecord"])];
-  const turn = run.trace.records[Number(parts.find(({ id }) => id === "story-why-held")?.params["turnRecord"])];
-  await expectTrueLifelines(story, run, turn === undefined ? [reply.event] : [reply.event, turn.event]);
-  const holders = listParts(promise).filter(({ id }) => id.startsWith("story-cluster-holders"));
+  const { promise, evidence } = listFacts(story).find((fact) => fact.kind === "missed");
+  const [reply, turn] = [promise.evidence, evidence].map(([index]) => run.trace.records[index]);
+  await expectTrueLifelines(story, run, [reply.event, turn.event]);
   for (const { host, copy } of lifelinesAt(story, reply)) {
-    const state = holders.find(({ params }) => String(params["hosts"]).split(", ").includes(host))?.params["state"];
-    for (const held of ["synced", "unsynced"]) expect(state === `story-cluster-had-${held}`).toBe(copy === held);
+    const state = promise.groups.find(({ hosts }) => hosts.includes(host))?.state;
+    for (const held of ["synced", "unsynced"]) expect(state === held).toBe(copy === held);
   }
   if (story.cause?.kind.startsWith("led-")) {
     expect(turn.data.kind).toMatch(/^(epoch-began|became-leader)$/);
@@ -165,14 +162,19 @@ export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
 function expectLastLossTold(story: Story, text: string): void {
   const isHeld = story.steps.map((step) => lifelinesAt(story, step).some(({ copy }) => /synced|unknown/.test(copy)));
   for (const { event } of story.steps.filter((_, at) => isHeld[at - 1] && !isHeld[at])) {
-    const messages = story.steps.filter((step) => step.event === event).map(({ message }) => message);
-    expect(JSON.stringify(messages), text).toMatch(/story-copies-(lost-|replaces)/);
+    const kinds = story.steps.filter((step) => step.event === event).map(({ fact }) => fact.kind);
+    expect(kinds.includes("lost") || kinds.includes("has-other"), text).toBe(true);
   }
 }
 
-/** The ids of the sentences that say how many copies there are, or where. */
-const COUNTS_COPIES =
-  /^story-(copies-(unacknowledged|(after|before)-upload|earlier-write|acknowledges|synced-by)|cluster-had-(synced|unsynced|unstored))$/;
+/** Whether a fact says how many copies there are, or where. */
+function countsCopies(fact: Fact): boolean {
+  if (fact.kind === "had") return ["synced", "unsynced", "unstored"].includes(fact.state);
+  return (
+    ["acknowledged", "upload-at-reply"].includes(fact.kind) ||
+    (fact.kind === "write-held-back" && fact.reach !== undefined)
+  );
+}
 
 /** Checks the length of the chosen steps of any story, and what it says about copies. Returns whether it was compared with the disks. */
 export async function checkStory(story: Story, run: Run): Promise<boolean> {
@@ -182,7 +184,7 @@ export async function checkStory(story: Story, run: Run): Promise<boolean> {
   expect(story.steps.flatMap(({ causes = [] }) => causes).length).toBeLessThanOrEqual(20);
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);
-  const claimsCount = listIds(story).some((id) => COUNTS_COPIES.test(id));
+  const claimsCount = listFacts(story).some(countsCopies);
   expect(story.copies !== undefined || !claimsCount, text).toBe(true);
   // The cause of a wiped cluster or of a failed read needs no count.
   if (!claimsCount) return false;

@@ -157,7 +157,7 @@ test("a message that a partition has cut off is a step only after that partition
   const design = topologyNamed("wal-stream:semi:as-written");
   const plans = plainPlansOf("primary-partition", design.id);
   const { plan, report, trace, story, text } = await firstTold(plans, { kind: "lost-write" });
-  expect(text).toMatch(saying("story-maybe-unrelated", { event: CUT }));
+  expect(text).toMatch(saying("story-message-unknown", { event: CUT }));
   const kindsIn = ({ steps }: Story) => steps.map(({ record }) => trace.records[record].data.kind);
   expect(kindsIn(story).join()).toMatch(/fault-began.*message-dropped/);
   const run = toldRunOf({ topology: design, plan, report, trace }, { drain: new NodeDrain() });

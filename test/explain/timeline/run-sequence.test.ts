@@ -4,6 +4,7 @@ import { RunSequence } from "../../../explain/timeline/run-sequence.ts";
 import { say } from "../../../messages/render.ts";
 import { traceOf } from "../support/trace-of.ts";
 import { ScriptedRun, sentencesOf, sourceOf } from "./scripted-run.ts";
+import { toChange } from "../../../explain/story/clues.ts";
 
 let script: ScriptedRun;
 beforeEach(() => void (script = new ScriptedRun()));
@@ -100,7 +101,7 @@ test("the end of a truncation is not told as a second truncation", () => {
       ["a", "log-shortened", { length: 0, dropped: 2 }],
       ["a", "log-truncated", { lsn: 0 }],
     ],
-    { hosts: ["a"], message: { id: "story-copies-lost-truncation", params: { host: "a" } } },
+    { hosts: ["a"], fact: { kind: "lost", host: "a", change: toChange({ key: "x", value: "1" }), how: "truncation" } },
   );
   expect(sentencesOf(run, { level: "distinct" })).toMatchInlineSnapshot(`
     [
@@ -116,7 +117,7 @@ test("if two nodes lose power at once, the loss of a copy stands in a row of its
       ["a", "host-lost-power", {}],
       ["b", "host-lost-power", {}],
     ],
-    { hosts: ["a"], message: { id: "story-copies-lost-crash", params: { host: "a" } } },
+    { hosts: ["a"], fact: { kind: "lost", host: "a", change: toChange({ key: "x", value: "1" }), how: "crash" } },
   );
   expect(run.select({ level: "all" }).rows).toMatchObject([{ steps: [1] }, { steps: [] }]);
   expect(run.describe(0, "en").notes).toEqual([say("en", "story-copies-lost-crash", { host: "a" })]);

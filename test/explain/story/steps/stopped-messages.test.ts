@@ -4,32 +4,30 @@ import type { Exchange } from "../../../../explain/facts/exchanges.ts";
 import { isHeard, type StoryRecord } from "../../../../explain/facts/events.ts";
 import { stoppedClue } from "../../../../explain/story/steps/stopped-messages.ts";
 import type { ToldRun } from "../../../../explain/story/told-run.ts";
-import { render } from "../../../../messages/render.ts";
-import { saying } from "../../../support/saying.ts";
-import { firstRun, listIds, plainPlansOf, plansOf, toldWithContents } from "../told.ts";
+import { firstRun, listFacts, plainPlansOf, plansOf, toldWithContents } from "../told.ts";
 
 const carrying = (value: string | null) => ({ keys: ["x"], writes: [{ key: "x", value }] });
 
-/** Returns the step that is chosen from lost messages with these contents. */
-function stepFor(contents: readonly unknown[], value: string | null | undefined, isCompiled = false): string {
+/** Returns the fact of the step that is chosen from lost messages with these contents. */
+function stepFor(contents: readonly unknown[], value: string | null | undefined, isCompiled = false) {
   const lost = { kind: "message-dropped", from: "a", to: "b", packet: "data", cause: "loss" };
   const records: unknown = contents.map((_, index) => ({ index, host: "b", data: { ...lost, name: `m${index}` } }));
   const run: unknown = { isCompiled, contentOf: ({ index }: StoryRecord) => contents[index] };
-  return render(stoppedClue(run as ToldRun, records as StoryRecord[], { key: "x", value })[0].message);
+  return stoppedClue(run as ToldRun, records as StoryRecord[], { key: "x", value })[0].fact;
 }
 
 test.each([
-  ["story-message-carries", { event: /m2 .*/, key: "x", value: "1" }, "1", [carrying("0"), undefined, carrying("1")]],
-  ["story-message-carries-deletion", { key: "x" }, null, [carrying(null)]],
-  ["story-message-names-key", { event: /m1 .*/, key: "x" }, undefined, [{}, carrying("+5")]],
-  ["story-message-lacks", {}, "1", [carrying("0")]],
-  ["story-maybe-unrelated", { event: /m1 .*/ }, "1", [{}, { gaps: ["undecoded"] }]],
-] as const)("the step for a lost message is %s", (id, params, value, contents) => {
-  expect(stepFor(contents, value)).toMatch(saying(id, params));
+  ["carries", "m2", "1", [carrying("0"), undefined, carrying("1")]],
+  ["carries", "m0", null, [carrying(null)]],
+  ["names-key", "m1", undefined, [{}, carrying("+5")]],
+  ["lacks", "m0", "1", [carrying("0")]],
+  ["unknown", "m1", "1", [{}, { gaps: ["undecoded"] }]],
+] as const)("the step for a lost message has the bearing %s, and shows %s", (bearing, name, value, contents) => {
+  expect(stepFor(contents, value)).toMatchObject({ bearing, event: { data: { name } }, change: { key: "x" } });
 });
 
 test("no message of a compiled program is said to lack a write", () => {
-  expect(stepFor([{}], "1", true)).toMatch(saying("story-maybe-unrelated"));
+  expect(stepFor([{}], "1", true)).toMatchObject({ bearing: "unknown" });
 });
 
 test(
@@ -38,11 +36,11 @@ test(
   async () => {
     const run = await firstRun(plainPlansOf("primary-partition", "raft:as-written"), { kind: "lost-writes" });
     const { story } = await toldWithContents(run);
-    const lost = story.steps.map(({ message }) => message).filter(({ id }) => id.startsWith("story-message-"));
-    expect(lost.map((message) => render(message))).toContainEqual(
-      expect.stringMatching(saying("trace-message-dropped", { cause: "rule" })),
+    const lost = listFacts(story).filter((fact) => fact.kind === "stopped");
+    expect(lost.map(({ event }) => event.data)).toContainEqual(
+      expect.objectContaining({ kind: "message-dropped", cause: "rule" }),
     );
-    expect(listIds(story)).not.toContain("story-maybe-unrelated");
+    expect(lost.map(({ bearing }) => bearing)).not.toContain("unknown");
   },
 );
 
@@ -60,13 +58,13 @@ test("a message that a restarted machine answers with a reset is not heard", { t
 });
 
 test.each([
-  ["data", "story-copies-heard", { senders: "b" }],
-  ["datagram", "story-copies-heard", { senders: "b" }],
-  ["rst", "story-copies-heard-nobody", {}],
-  ["syn", "story-copies-heard-nobody", {}],
-])("a node that gets a packet of the kind %s is told with %s", (packet, id, params) => {
+  ["data", ["b"]],
+  ["datagram", ["b"]],
+  ["rst", []],
+  ["syn", []],
+])("a node that gets a packet of the kind %s has heard from %j", (packet, senders) => {
   const records = [{ host: "a", data: { kind: "message-delivered", from: "b", packet } }];
   const run: unknown = { trace: { records }, machines: { nodes: ["a", "b"], disks: [] } };
   const read: unknown = { node: "a", arrival: { index: 0 }, reply: { index: 1 } };
-  expect(listSenders(run as ToldRun, read as Exchange)[0]).toMatchObject({ id, params });
+  expect(listSenders(run as ToldRun, read as Exchange)[0]).toMatchObject({ senders });
 });
