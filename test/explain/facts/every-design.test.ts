@@ -12,7 +12,7 @@ import { HAZARDS } from "../../../scenarios/hazards/all.ts";
 import { hotKey } from "../../../scenarios/client-traffic/hot-key.ts";
 import type { Design } from "../../../topologies/definition/design.ts";
 import { plansToTry } from "../../support/thorough.ts";
-import { planOf, tellInPart, traceRun } from "../story/told.ts";
+import { planOf, tell, traceRun } from "../story/told.ts";
 import { checkStory, register } from "./true-copies.ts";
 
 const ROOT = join(import.meta.dirname, "../../..");
@@ -42,7 +42,7 @@ test.runIf(SEEDS > 0).each(designs)("the stories of %s are short, and count copi
       const harms = run.report.data.harms.map(({ evidence }) => evidence.finding);
       // A run without harm may have a story about a broken invariant, or about how the design protected the data.
       for (const finding of harms.length > 0 ? harms : [run.report.findings[0]]) {
-        const { story } = await tellInPart({ ...run, finding });
+        const { story } = await tell({ ...run, finding });
         if (story === undefined) continue;
         await checkStory(story, run);
         stories++;

@@ -5,7 +5,7 @@ import { completeTopology } from "../../../topologies/definition/design.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { clientDoing, planOf, write } from "../../runs/support/scripted.ts";
 import { pattern, saying } from "../../support/saying.ts";
-import { tellInPart, traceRun } from "./told.ts";
+import { tell, traceRun } from "./told.ts";
 
 test(
   "a node that two crashes strike goes down once, and truncates after no keep-alive",
@@ -28,7 +28,7 @@ test(
       (seed) => traceRun({ ...plan, seed }, "lost-write", design),
       ({ hasTopic }) => hasTopic,
     );
-    const { text } = await tellInPart(run);
+    const { text } = await tell(run);
     const crashes = text.match(new RegExp(pattern`^.*(?=: ${saying("event-host-lost-power")})`, "gm"));
     expect(crashes.toSorted()).toEqual(["node-1", "node-2"]);
     expect(text).toMatch(saying("story-copies-lost-truncation"));

@@ -26,8 +26,13 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   },
   received: ({ host, from, age, content }, { past }) => {
     const arrival = past.find(({ data }) => data === content.data);
-    const sending = past.find(({ data }) => data.kind === "message-sent" && data.number === arrival?.data.number);
-    return arrival?.host === host && sending?.host === from && arrival.time - sending.time === age;
+    // A connection sends a lost message again under another number, and the age counts from the first time.
+    const sendings = past.filter(
+      (each) => each.host === from && each.data.kind === "message-sent" && each.data.to === host,
+    );
+    return (
+      arrival?.host === host && arrival.data.from === from && sendings.some(({ time }) => arrival.time - time === age)
+    );
   },
   answer: ({ host, data }, { record }) =>
     record.host === host && isDeepStrictEqual({ ...data, node: "" }, { ...record.data, node: "" }),
