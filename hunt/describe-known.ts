@@ -35,12 +35,12 @@ export function printNewFindings(
   printWrapped(out, `${DATA_MARKS.broken} ${verdict}`, "  ", out.red);
   for (const found of findings) {
     // A crash that is known by its place has no error in its title.
-    const { kind, stack, line } = found;
+    const { kind, stack, line, message } = found;
     const lacksError = kind === "node-crashed" && stack !== undefined && namesPlace({ stack, line });
     const parts = [
       counted("run", found.runs, out.language),
       describeFinding(found, out.language),
-      ...(lacksError ? [printable(out.render(found.message))] : []),
+      ...(lacksError && message ? [printable(out.render(message))] : []),
       ...(found.case === null ? [] : [found.case]),
     ];
     // The line is not wrapped, so that a search of a log finds all of it.

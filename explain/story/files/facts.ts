@@ -74,8 +74,8 @@ export type FileFact =
   | Damage
   | Readonly<
       | { kind: "proven-loss"; loss: Unsynced; proof: Experiment }
-      /** What a power loss has done to files. The timeline has `more` such events. */
-      | { kind: "files-lost"; host: string; losses: readonly EventFact[]; more: number }
+      /** What a power loss has done to files. The timeline has `more` such events, whose paths lack `mountPoint`. */
+      | { kind: "files-lost"; host: string; losses: readonly EventFact[]; more: number; mountPoint: string | undefined }
       /** The write of `size` bytes at the offset `start` that holds a change. */
       | { kind: "change-written"; host: string; key: string; path: string; start: number; size: number }
       | { kind: "writes-returned"; host: string; key: string; value: string; path: string }

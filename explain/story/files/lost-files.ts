@@ -1,7 +1,6 @@
 import type { StrikeReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
-import { withMountedPaths } from "../../facts/mounted-path.ts";
 import { eventAt, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { replacesDisk } from "../../facts/outages.ts";
@@ -63,11 +62,6 @@ export function hasHeldKey(run: ToldRun, loss: StoryRecord, { key = "", invoked 
 
 /** @param more how many further losses the crash had */
 export function tellLosses({ mountPoint }: ToldRun, host: string, listed: readonly StoryRecord[], more = 0): Fact {
-  // A compiled program gets its own paths.
-  const losses = listed.map((loss) =>
-    eventAt(
-      mountPoint === undefined ? loss : ({ ...loss, data: withMountedPaths(loss.data, mountPoint) } as StoryRecord),
-    ),
-  );
-  return { kind: "files-lost", host, losses, more, evidence: listed.map(({ index }) => index) };
+  const evidence = listed.map(({ index }) => index);
+  return { kind: "files-lost", host, losses: listed.map((loss) => eventAt(loss)), more, mountPoint, evidence };
 }

@@ -2,6 +2,7 @@
 import { messageOf } from "../../wording/record-message.ts";
 import type { Damage, Experiment, FileFact, Unsynced } from "../files/facts.ts";
 import { join, phrase, type Part, type Wordings } from "./phrase.ts";
+import { withMountedPaths } from "../../facts/mounted-path.ts";
 
 export const FILE_WORDINGS: Wordings<FileFact> = {
   "gave-up": (fact) => phrase(`gave-up-${fact.how}`, fact),
@@ -9,9 +10,10 @@ export const FILE_WORDINGS: Wordings<FileFact> = {
   experiment: wordExperiment,
   damage: wordDamage,
   "proven-loss": ({ loss, proof }) => join("sentences", [loss, proof]),
-  "files-lost": ({ host, losses, more: count }) => {
+  "files-lost": ({ host, losses, more: count, mountPoint = "/" }) => {
     const more = count > 0 ? phrase("losses-more", { count }) : undefined;
-    return phrase("losses", { host, losses: join("clauses", [...losses.map(({ data }) => messageOf(data)), more]) });
+    const listed = losses.map(({ data }) => messageOf(withMountedPaths(data, mountPoint)));
+    return phrase("losses", { host, losses: join("clauses", [...listed, more]) });
   },
   "folder-removed": (fact) => phrase(fact.hadChange ? "folder-removed" : "folder-removed-after-error", fact),
 };
@@ -32,7 +34,12 @@ function wordUnsynced(fact: Unsynced): Part {
     isOutOfOrder ? undefined : phrase(`sync-${sync.how}`, { ...sync, target }),
   ]);
   const result = phrase(sync.how === "dropped" ? "undid-sync" : folder === undefined ? "undid-data" : "undid-name");
-  return phrase("unsynced", { ...fact, mistake, result, recovery: reliance ? undefined : phrase("not-coped", { behind }) });
+  return phrase("unsynced", {
+    ...fact,
+    mistake,
+    result,
+    recovery: reliance ? undefined : phrase("not-coped", { behind }),
+  });
 }
 
 function wordExperiment({ outcome, spared = [] }: Experiment): Part {
@@ -40,7 +47,8 @@ function wordExperiment({ outcome, spared = [] }: Experiment): Part {
     const kept = phrase(`spared-${of}`, { path });
     return host === undefined ? kept : phrase("experiment-on", { host, spared: kept });
   });
-  const all = parts.length === 0 ? undefined : parts.reduceRight((rest, one) => phrase("experiment-and", { one, rest }));
+  const all =
+    parts.length === 0 ? undefined : parts.reduceRight((rest, one) => phrase("experiment-and", { one, rest }));
   return phrase(`experiment-${outcome}`, { spared: all });
 }
 
