@@ -20,7 +20,7 @@ import { describeStruckProgram, focusFaults, neededFaults, type StoryFaults } fr
 import { listChangeSteps } from "./statements/application-steps.ts";
 import { sqlErrorClues } from "./statements/failed-statement.ts";
 import { focusOnRace, labelSteps, omitReplies, tellStatements } from "./statements/tell-statements.ts";
-import { missingTableClues, rewrittenChangeClues } from "./steps/compaction-steps.ts";
+import { withCompactions } from "./steps/compaction-steps.ts";
 import { cluesBehind, storeClues } from "./steps/follow-stores.ts";
 import { roleClues, operatorClues } from "./steps/follow-roles.ts";
 import { programClues } from "./steps/program-steps.ts";
@@ -55,7 +55,7 @@ interface Inquiry extends Subject {
 }
 
 export async function tellTrail(subject: Subject, found: Trail): Promise<Body> {
-  const inquiry = await inquire(subject, found);
+  const inquiry = await inquire(subject, withCompactions(subject.run, found));
   const { run, finding, trail, followed, at, files, faults } = inquiry;
   // The record of copies has the stores and the roles, which other stories look up in the trace and in a further run.
   const fields = await subject.fieldsUntil(trail.copies === undefined ? (at?.event ?? 0) : -1);
@@ -155,7 +155,6 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
   const suspect = recordsIn(run, 0, finding.time).find((record) => is(record, "promise-read", "unknown-field-read"));
   const first = [
     ...own,
-    ...listCompactions(inquiry, own),
     ...clueAt(isBroken ? suspect : undefined, Weight.ESSENTIAL),
     ...listProgramActs(inquiry, isRace),
   ];
@@ -168,12 +167,6 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
     run.isCompiled && !isRace && marked !== undefined ? programClues(run, finding, marked, inquiry.write) : [];
   const ofProgram = logged.filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
   return [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind];
-}
-
-/** Returns the compactions that took a table away, and one that rewrote a change whose absence nothing else explains. */
-function listCompactions({ run, trail, at, write, isMissed }: Inquiry, own: readonly Clue[]): Clue[] {
-  const isOpen = isMissed && (trail.why === undefined || trail.cause?.kind === "read-unexplained");
-  return [...missingTableClues(run, own), ...(isOpen && write && at ? rewrittenChangeClues(run, write, at) : [])];
 }
 
 function listRoles(

@@ -89,7 +89,9 @@ export type ProtectionFact =
   | NoFailover
   | Readonly<
       | { kind: "table-changed"; how: "replaced" | "stays" | "unlisted"; host: string; file: string }
-      | { kind: "table-flushed"; host: string; file: string; key: string }
+      | { kind: "table-flushed"; host: string; file: string; change: Change }
+      /** The compaction of the table with a change has left the node with the value `shown` instead. */
+      | { kind: "why-compacted"; host: string; file: string; change: Change; key: string; shown: string }
       | { kind: "table-leased"; host: string; file: string; holder: string }
       | { kind: "checkpoint-for-copy"; host: string; to: string }
       | { kind: "synced-on-shared-disk"; host: string; key: string; value: string }

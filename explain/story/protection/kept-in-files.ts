@@ -2,7 +2,7 @@
 import { tableName } from "../../../engine/base/file-names.ts";
 import { dropsTable, is, recordsIn, tablesIn, type StoryRecord } from "../../facts/events.ts";
 import { replicaOf } from "../../facts/lineage.ts";
-import { clueAt, Weight } from "../clues.ts";
+import { clueAt, toChange, Weight } from "../clues.ts";
 import { followToCompaction } from "../steps/compaction-steps.ts";
 import { outageClues, protection, protecting, readsOf, writtenBy, type Written } from "./kept-write.ts";
 import { MAX_TRIED, type Protection, type ReadFilter, type SafeRun } from "./requests.ts";
@@ -17,8 +17,9 @@ export function keptInCompaction(run: SafeRun, isWanted: ReadFilter): Protection
       (each) => is(each, "file-delete-started", "file-deleted") && each.data.file === file,
     );
     if (deleting === undefined || deleting.index < installed.index || deleted?.data.kind !== "file-deleted") continue;
+    const change = toChange({ key: written.lineage.place.key, value: written.version.value });
     return protection(run, written, read, { how: "compacted", host, file }, [
-      ...clueAt(flush, Weight.ESSENTIAL, { kind: "table-flushed", host, file, key: written.lineage.place.key }),
+      ...clueAt(flush, Weight.ESSENTIAL, { kind: "table-flushed", host, file, change }),
       protecting(installed, { kind: "table-changed", how: "replaced", host, file }),
       ...clueAt(deleted, Weight.ESSENTIAL),
     ]);

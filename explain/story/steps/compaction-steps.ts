@@ -1,12 +1,11 @@
 /** Finds the compactions that have taken a table away, or have rewritten a change. */
 import { tableName } from "../../../engine/base/file-names.ts";
-import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { baseName } from "../../contents/formats/files.ts";
 import { dropsTable, is, recordsIn, tablesIn, type StoryRecord } from "../../facts/events.ts";
-import { writtenBy } from "../../facts/observations.ts";
-import { clueAt, Weight, type Clue } from "../clues.ts";
+import { clueAt, toChange, Weight, type Trail } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
+import { valueReadBy } from "../trails/old-read.ts";
 
 interface Compaction {
   readonly file: string;
@@ -58,26 +57,43 @@ export function nameMissingFile({ data: { kind, code, path, file, tables } }: St
   return isGone ? baseName(path) : undefined;
 }
 
-/** Returns the compactions of the tables that some steps have not found. No shortening of the story leaves them out. */
-export function missingTableClues(run: ToldRun, steps: readonly Clue[]): Clue[] {
-  return steps.flatMap(({ record }) => {
+/** Adds the compactions that took part in a finding to its trail. They are the last steps that a terminal leaves out. */
+export function withCompactions(run: ToldRun, trail: Trail): Trail {
+  const compactions = trail.clues.flatMap(({ record }) => {
     const file = nameMissingFile(record);
     return file?.endsWith(".sst") ? clueAt(findCompaction(run, file, record)?.started, Weight.FIRST) : [];
   });
+  const { why, cause, clues } = trail;
+  const answer = clues.find(({ wrong }) => wrong)?.record;
+  const isOpen = why === undefined || cause?.kind === "read-unexplained" || cause?.kind === "read-replaced";
+  const rewritten = isOpen && answer ? followRewritten(run, trail, answer) : undefined;
+  return { ...trail, ...rewritten, clues: [...compactions, ...(rewritten?.clues ?? []), ...clues] };
 }
 
-/** Returns the flush and the compaction of a change that a read lacks, although it was the last that its node had stored. */
-export function rewrittenChangeClues(run: ToldRun, change: RecordedOperation, answer: StoryRecord): Clue[] {
-  const { key = "" } = change;
-  const stored = recordsIn(run, change.invoked, answer.time).findLast(
-    (each) => is(each, "key-stored") && each.host === answer.data.node && each.data.key === key,
+/** Follows what a node stored last under a key into a compaction, if the node then answered a read with another value. */
+function followRewritten(run: ToldRun, { copies, why }: Trail, answer: StoryRecord): Trail | undefined {
+  const read = run.operations.find(({ completed, key }) => completed === answer.time && key === answer.data.key);
+  const [{ key = "", node: host = "", invoked = 0 } = {}, shown] = [read, read && valueReadBy(read)];
+  const stored = recordsIn(run, 0, answer.time).findLast(
+    (each) => is(each, "key-stored") && each.host === host && each.data.key === key,
   );
-  const isOfChange = stored !== undefined && stored.data.value === (writtenBy(change) ?? NOTHING);
-  const found = isOfChange ? followToCompaction(run, stored, answer.time) : undefined;
-  if (found === undefined) return [];
-  const { flush, started, file } = found;
-  return [
-    ...clueAt(started, Weight.FIRST),
-    ...clueAt(flush, Weight.ESSENTIAL, { kind: "table-flushed", host: started.host, file, key }),
-  ];
+  if (shown === undefined || stored === undefined || stored.time >= invoked || stored.data.value === shown)
+    return undefined;
+  const found = followToCompaction(run, stored, answer.time);
+  if (found === undefined) return undefined;
+  const { flush, started, installed, file } = found;
+  const change = toChange({ key, value: String(stored.data.value) });
+  // Only the record of copies can show that the value changed in that very compaction.
+  const isCause = copies?.changes.some(
+    (each) => each.host === host && each.event === installed.event && (each.current ?? NOTHING) === shown,
+  );
+  return {
+    clues: [
+      ...clueAt(started, Weight.FIRST),
+      ...clueAt(flush, Weight.ESSENTIAL, { kind: "table-flushed", host, file, change }),
+    ],
+    why: isCause
+      ? { kind: "why-compacted", host, file, change, key, shown, evidence: [stored.index, installed.index] }
+      : why,
+  };
 }

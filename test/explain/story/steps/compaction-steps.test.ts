@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { tablesIn } from "../../../../explain/facts/events.ts";
 import { openDatabase } from "../../../../engine/open.ts";
 import type { Story } from "../../../../explain/story/story.ts";
+import { NOTHING } from "../../../../runs/describe-stored.ts";
 import { tableBugs } from "../../../../scenarios/bugs/table-bugs.ts";
 import { fitStory } from "../../../../terminal/fit-story.ts";
 import { completeTopology } from "../../../../topologies/definition/design.ts";
@@ -42,7 +43,10 @@ test("the shortest story of a value that came back has the compaction that dropp
   const runSeed = (seed: number) =>
     traceRun({ ...planOf("register", "single", seed), topology: topology.id, faults: [] }, undefined, topology);
   const run = await tell(await findSeed(runSeed, ({ hasTopic }) => hasTopic));
-  const { file, key } = listFacts(run.story).find((fact) => fact.kind === "table-flushed");
-  expect(key).toBe(run.read.key);
+  const { file, change, shown } = listFacts(run.story).find((fact) => fact.kind === "why-compacted");
+  expect([change, shown]).toMatchObject([
+    { key: run.story.keys[0], value: NOTHING },
+    expect.not.stringMatching(NOTHING),
+  ]);
   expect(listCompacted(run)).toContain(Number.parseInt(file, 10));
 });
