@@ -72,7 +72,7 @@ const CHANGE_STEPS: ReadonlyMap<string, number> = new Map([
   ["shard-give-up", Weight.IMPORTANT],
   ["shard-release", Weight.IMPORTANT],
   ["shard-forget", Weight.HELPFUL],
-  ["shard-change", Weight.HELPFUL],
+  ["shard-change", Weight.IMPORTANT],
   ["shard-lock", Weight.BACKGROUND],
 ]);
 

@@ -19,7 +19,7 @@ export const STATE_WORDINGS: Wordings<StateFact> = {
   "fields-changed": (fact) =>
     phrase(fact.isRestart ? "restarts" : "changes", {
       replica: wordReplica(fact),
-      fields: fact.fields.map(wordChange),
+      changes: fact.fields.map(wordChange),
     }),
   state: wordState,
   "with-states": ({ event, states }) => {

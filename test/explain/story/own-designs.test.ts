@@ -161,14 +161,9 @@ test("late answers are not told as none, and two primaries not as a conflict", {
   const promises = [{ property: "progress", within: 2 * SECOND }] as const;
   const { story, text } = await toldOf(refusing, asking, "no-recovery", { promises, route: () => "node-2" });
   const facts = listFacts(story);
-  expect(facts.filter(({ kind }) => kind === "asks")).toMatchObject([
-    {
-      host: "node-2",
-      to: "node-1",
-      request: { data: { aboutType: "write" } },
-      answer: { data: { outcome: "refused" } },
-    },
-  ]);
+  const refused = { kind: "asks", host: "node-2", to: "node-1", answer: { data: { outcome: "refused" } } };
+  const requests = ["read", "write"].map((aboutType) => ({ ...refused, request: { data: { aboutType } } }));
+  expect(facts.filter(({ kind }) => kind === "asks")).toMatchObject(requests);
   expect(facts.map(({ kind }) => kind)).not.toContain("role-shared");
   expect(text).not.toMatch(saying("picture-code-no-answer"));
   expect(textOf(story, "zh-CN")).not.toMatch(/没有响应|没有再收到|同时是主节点/);
