@@ -46,7 +46,6 @@ const OLD_FILES = [
   "log-behind",
   "older-files",
   "old-epoch",
-  "stale-version",
   "unflushed-read",
   "cached-log",
   "unwritten-log",

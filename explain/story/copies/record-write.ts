@@ -94,13 +94,6 @@ export function findUpload({ changes }: CopyRecord, event: number): CopyChange |
   return changes.find((each) => isService(each.host) && each.event <= event && hasCopy(each));
 }
 
-/** Says whether the object store had the write at a reply. Returns undefined for a design without such a store. */
-export function describeUpload(record: CopyRecord, { node: host, reply }: Exchange): Fact | undefined {
-  if (!record.nodes.some(isService)) return undefined;
-  const isUploaded = findUpload(record, reply.event) !== undefined;
-  return { kind: "upload-at-reply", host, change: toChange(record), isUploaded, evidence: [reply.index] };
-}
-
 /** Finds the last request of a successful operation, and the reply to it. */
 export function exchangeOf(run: ToldRun, operation: RecordedOperation): Exchange | undefined {
   return operation.outcome === "ok" ? exchangeBehind(run, endOf(run, operation)) : undefined;

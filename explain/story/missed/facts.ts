@@ -50,7 +50,6 @@ type StepFact =
       | { kind: "stopped"; event: EventFact; bearing: Exclude<Bearing, "no-payload">; change: Change }
       | { kind: "steps-down"; host: string; leader: Lead }
       | { kind: "sends-answer" | "read-arrives"; host: string; client: string }
-      | { kind: "upload-at-reply"; host: string; change: Change; isUploaded: boolean }
       | { kind: "checks-file"; host: string; file: string }
       | { kind: "in-table"; host: string; change: Change }
     >;

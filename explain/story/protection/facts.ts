@@ -100,7 +100,6 @@ export type ProtectionFact =
       | { kind: "synced-late"; successor: string }
       | { kind: "read-was-stale" }
       | { kind: "manifest-cached"; host: string; file: string }
-      | { kind: "why-stale-version"; host: string; key: string; held: number; version: number; age: number }
       | { kind: "why-locked"; host: string; holder: string; held: number }
       /** A second writer of the database has deleted the log `file` with a write, or has left it out of its `manifest`. */
       | { kind: "second-writer"; host: string; other: string; change: Change; file: string; manifest?: string }

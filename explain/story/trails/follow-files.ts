@@ -49,7 +49,6 @@ function explainRead(run: ToldRun, finding: Finding, read: RecordedOperation, se
   const { kind } = finding;
   const write = run.operations[finding.related?.[0] ?? -1];
   if (kind === "table-vanished" || kind === "table-stale") return explainVanished(run, kind, served);
-  if (kind === "stale-version") return explainStale(run, finding, served);
   if (kind === "read-refused") return explainLocked(run, served);
   if (write === undefined || writtenBy(write) === undefined) return undefined;
   if (kind === "unflushed-read") return explainUnflushed(run, served, read, write);
@@ -111,23 +110,13 @@ function explainLocked({ trace }: ToldRun, { host, index, time, data }: StoryRec
     (each) => each.host === taken?.host && is(each, "lock-taken", "lock-lost", "lock-released"),
   );
   if (taken === undefined || taken !== last || taken.host === host) return undefined;
-  const refused = past.findLast((each) => each.host === host && is(each, "flock-failed"));
+  const refused = past.findLast((each) => each.host === host && each.data.kind === "flock-failed");
   return because(
     "locked",
     { kind: "why-locked", host, holder: taken.host, held: time - taken.time },
     [taken, refused],
     "SD-10",
   );
-}
-
-/** Explains which newer version the reader did not see. */
-function explainStale({ trace }: ToldRun, { message }: Finding, served: StoryRecord): Trail | undefined {
-  const [version, age] = [Number(message.params["version"]), Number(message.params["age"])];
-  const installed = trace.records.find((each) => is(each, "version-installed") && each.data.version === version);
-  if (!is(served, "get-served") || installed === undefined || served.data.version >= version) return undefined;
-  const { key, version: held } = served.data;
-  const why = { kind: "why-stale-version", host: served.host, key, held, version, age } as const;
-  return because("stale-version", { ...why, evidence: [served.index] }, [installed]);
 }
 
 /** Explains which node deleted the table, when, and how long the reader had held the version that names it. */
@@ -210,7 +199,7 @@ function explainSecondWriter({ trace: { records } }: ToldRun, lost: RecordedOper
   if (begun === undefined) return undefined;
   const file = logName(Number(begun.data.log));
   const about = { kind: "second-writer", host: begun.host, change: changeOf(lost), file } as const;
-  const calls = traceOfClient(lost, records);
+  const calls = traceOfClient(lost, records) as StoryRecord[];
   const after = records.slice(begun.index + 1);
   // Ignore deletions on a node's own disk: every node has files with such names there.
   const unlinked = after.filter((each) => unlinks(each, file));

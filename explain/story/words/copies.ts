@@ -22,7 +22,6 @@ export const COPY_WORDINGS: Wordings<CopyFact> = {
   lost: (fact) => phrase(`copies-lost-${fact.how}`, fact),
   replied: (fact) => phrase(fact.early ? `cluster-replies-${fact.early}` : "cluster-replies", fact),
   stopped: (fact) => phrase(`message-${fact.bearing}`, { ...fact, key: fact.change.key }),
-  "upload-at-reply": (fact) => phrase(fact.isUploaded ? "copies-after-upload" : "copies-before-upload", fact),
   had: ({ hosts, state, isDown }) =>
     phrase(isDown ? "cluster-holders-down" : "cluster-holders", { hosts, state: phrase(`cluster-had-${state}`) }),
   holders: wordHolders,

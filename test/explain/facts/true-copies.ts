@@ -1,11 +1,9 @@
 /** Compares stories with the bytes on the simulated disks and with the trace. It shares no code with the recorder. */
 import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import type { Message } from "../../../host/text/message.ts";
 import { printStory } from "../../../terminal/print-story.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import type { CopyRecord } from "../../../explain/facts/copy-record.ts";
-import { render, say } from "../../../messages/render.ts";
 import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
 import type { Fact, FactOf } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
@@ -15,8 +13,7 @@ import { buildWorld } from "../../../runs/world.ts";
 import { ownTopologies } from "../../../scenarios/definition/own-topologies.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
-import { pattern, saying } from "../../support/saying.ts";
-import { listFacts, textOf, type Run } from "../story/told.ts";
+import { listFacts, type Run } from "../story/told.ts";
 
 export function register(id: string, design: Design): string {
   ownTopologies.add(id, completeTopology({ ...design, id }));
@@ -170,10 +167,7 @@ function expectLastLossTold(story: Story, text: string): void {
 /** Whether a fact says how many copies there are, or where. */
 function countsCopies(fact: Fact): boolean {
   if (fact.kind === "had") return ["synced", "unsynced", "unstored"].includes(fact.state);
-  return (
-    ["acknowledged", "upload-at-reply"].includes(fact.kind) ||
-    (fact.kind === "write-held-back" && fact.reach !== undefined)
-  );
+  return fact.kind === "acknowledged" || (fact.kind === "write-held-back" && fact.reach !== undefined);
 }
 
 /** Checks the length of the chosen steps of any story, and what it says about copies. Returns whether it was compared with the disks. */
