@@ -150,7 +150,7 @@ describe("a hunt that goes on past findings", () => {
     const lines = out.trimEnd().split("\n").slice(-3);
     for (const { runs, case: file } of all.findings)
       expect(lines).toContainEqual(expect.stringMatching(`^  ${runs} runs? · .* · .*${basename(file)}$`));
-    expect(lines.filter((line) => /Error: \S/.test(line))).toHaveLength(2);
+    for (const error of ["is damaged", "has no value"]) expect(lines).toContainEqual(expect.stringContaining(error));
     const { entries } = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
     const [findings, scenarios] = [entries.slice(0, 3), entries.slice(3)];
     expect(findings.map(({ counts }) => counts.findings[0].seeds)).toEqual(all.findings.map(({ runs }) => runs));

@@ -9,6 +9,7 @@ import type { EntryRun } from "../../../report/entry-record.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import { failing, holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 import { pattern, saying } from "../../support/saying.ts";
+import { word } from "../../../explain/story/words/word.ts";
 
 const onSingle = say("en", "github-entry", { scenario: "compaction-race", topology: "single" });
 const broken = reportOf([
@@ -95,18 +96,17 @@ test("the job's summary links a saved case to its result, because its seed gives
 
 test("the annotation of an explained seed tells its story", () => {
   const report = reportOf([[single, [violating(7, { kind: "stale-read", claim: undefined })]]]);
-  const said = (id: string, params = {}) => ({ id: `story-${id}`, params });
-  const steps = [{ time: 1_000_000, hosts: ["primary"], wrong: true, message: said("is-down", { host: "primary" }) }];
+  const steps = [{ time: 1_000_000, hosts: ["primary"], wrong: true, fact: { kind: "clock-stops", host: "primary" } }];
   const story = {
-    title: said("story-title-stale-read"),
+    title: { id: "story-title-stale-read", params: {} },
     steps,
-    why: said("why-only-node", { host: "primary", key: "x" }),
+    why: { kind: "own-files", hazard: "manifest" },
     explained: true,
   };
   const buffer = textTerminal();
   const explained = [{ entry: report.entries[0], seed: 7, text: "", story }];
   new GitHubReporter(buffer, undefined).end(report, { explained });
-  const [title, step, why] = [story.title, steps[0].message, story.why].map((message) => render(message));
+  const [title, step, why] = [story.title, word(steps[0].fact), word(story.why)].map((message) => render(message));
   expect(buffer.text).toContain(`::${title}%0A1. 0 ms ${step} ✘%0A${say("en", "story-why")}: ${why}`);
 });
 

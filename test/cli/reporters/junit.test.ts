@@ -69,14 +69,14 @@ test("a result whose data was not tested is undecided, and skipped with its reas
 
 test("a failure tells its story, in which the user's names stay text", async () => {
   const failed = reportOf([[single, [violating(7, { kind: "stale-read", claim: undefined })]]]);
-  const down = { id: "story-is-down", params: { host: "</failure><b>&" } };
-  const steps = [{ time: 0, hosts: [], wrong: true, message: down }];
+  const down = { kind: "clock-stops", host: "</failure><b>&" };
+  const steps = [{ time: 0, hosts: [], wrong: true, fact: down }];
   const story = { title: { id: "story-title-stale-read", params: {} }, steps, why: down, explained: true };
   const buffer = textTerminal();
   new JUnitReporter(buffer).end(failed, { explained: [{ entry: failed.entries[0], seed: 7, text: "", story }] });
   const { testsuite } = (await parse(buffer.text)) as TestSuites;
   expect(testsuite[0].testcase[0].failure[0].inner).toMatch(
-    pattern`${saying("story-title-stale-read")}\n1\. .*${saying("story-is-down", down.params)}[^]*\nnpx faultline replay .* --seed 7`,
+    pattern`${saying("story-title-stale-read")}\n1\. .*${saying("story-clock-stops", { host: down.host })}[^]*\nnpx faultline replay .* --seed 7`,
   );
 });
 
