@@ -6,11 +6,10 @@ import type { Insides } from "../../facts/insides.ts";
 import { is, recordsIn, isHeard, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
-import { endOf, toChange } from "../clues.ts";
+import { endOf } from "../clues.ts";
 import { exchangeBehind, type Exchange } from "../../facts/exchanges.ts";
 import { isService } from "../../facts/traffic.ts";
 import type { Story, StoryStep } from "../story.ts";
-import type { Fact } from "../fact.ts";
 import type { Heard } from "../missed/facts.ts";
 
 /** The copies of a write, with the stores of its group and the links that were cut. */

@@ -141,7 +141,13 @@ function findNewLeader({ run, holdings, promise, answer: { host, request, answer
     ({ readOnly, outcome, invoked, completed }) =>
       !readOnly && outcome === "ok" && invoked > begun && completed < request.time,
   );
-  return begun > holdings.change.invoked && host !== promise.host && !hasChanged
+  // A node that has only restarted, with no other leader in between, has more likely forgotten the change.
+  const isSuccessor =
+    host !== promise.host ||
+    holdings.reigns.some(
+      (each) => each.host !== host && each.begin.time > holdings.change.invoked && each.begin.time < begun,
+    );
+  return begun > holdings.change.invoked && isSuccessor && !hasChanged
     ? { kind: "new-leader", host, age: answer.time - begun }
     : undefined;
 }

@@ -22,8 +22,10 @@ export const COPY_WORDINGS: Wordings<CopyFact> = {
   lost: (fact) => phrase(`copies-lost-${fact.how}`, fact),
   replied: (fact) => phrase(fact.early ? `cluster-replies-${fact.early}` : "cluster-replies", fact),
   stopped: (fact) => phrase(`message-${fact.bearing}`, { ...fact, key: fact.change.key }),
-  had: ({ hosts, state, isDown }) =>
-    phrase(isDown ? "cluster-holders-down" : "cluster-holders", { hosts, state: phrase(`cluster-had-${state}`) }),
+  had: ({ hosts, state, isDown }) => {
+    const down = hosts.length > 1 ? "cluster-holders-all-down" : "cluster-holders-down";
+    return phrase(isDown ? down : "cluster-holders", { hosts, state: phrase(`cluster-had-${state}`) });
+  },
   holders: wordHolders,
   deposed: (fact) => phrase(`cluster-${fact.how}`, { ...fact, act: phrase(`cluster-act-${fact.act}`) }),
   "copies-lost": wordLoss,

@@ -18,6 +18,7 @@ import { RunRecorder } from "../../../explain/facts/run-recorder.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { findSeed } from "../../support/find-seed.ts";
 import { untruths } from "./untruths.ts";
+import { isMessageId } from "../../../messages/english.ts";
 
 export const planOf = (scenario: string, topology: string, seed: number): Plan =>
   drawPlan(scenarios.get(scenario), topology, seed);
@@ -94,7 +95,7 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
 
 /** Blanks the fields that a sentence quotes, because data such as `{epoch:1}` looks like a placeholder. */
 function withoutData({ id, params }: Message): Message {
-  const quoted = Object.keys(params).filter((name) => /(^|\.)fields$/.test(name));
+  const quoted = Object.keys(params).filter((name) => /(^|\.)fields$/.test(name) && !isMessageId(String(params[name])));
   return { id, params: { ...params, ...Object.fromEntries(quoted.map((name) => [name, ""])) } };
 }
 
