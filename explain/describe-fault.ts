@@ -11,6 +11,12 @@ export function describeFault({ fault, trigger }: PlannedFault, language: Langua
     : say(language, "planned-after", { name, when: describeTrigger(trigger, language) });
 }
 
+/** Returns a word or two for a fault. @param program the name of the one program that it strikes, if there is one */
+export function labelFault(fault: string, program: unknown, language: Language): string {
+  const isOfProgram = (fault === "kill-process" || fault === "pause-process") && typeof program === "string";
+  return isOfProgram ? say(language, `lane-label-${fault}`, { program }) : faultName(fault, language);
+}
+
 function nameFault(fault: Fault, language: Language): string {
   if ("program" in fault) return say(language, `planned-${fault.kind}`, { program: printable(fault.program) });
   if (fault.kind === "held-messages")

@@ -1,6 +1,6 @@
 import { EntryType } from "../../engine/base/internal-key.ts";
-import { MalformedBytesError } from "../../engine/index.ts";
-import { Codec, CodecError } from "../../host/codec.ts";
+import { Codec } from "../../host/codec.ts";
+import { fieldsOf } from "../../host/message-name.ts";
 import { decodeLeniently } from "../../host/utf8.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { type PlannedOperation, valueLabel } from "../../runs/plans/plan.ts";
@@ -13,6 +13,7 @@ import {
 } from "../../topologies/operations/operation.ts";
 import { decodeChanges } from "../../topologies/replication/stored-changes.ts";
 import { nameOfStored } from "../../topologies/operations/stored-values.ts";
+import { attempt } from "./formats/attempt.ts";
 import { shownOperation } from "./shown-operations.ts";
 import { definitionOfOperation } from "../../runs/plans/operation-table.ts";
 
@@ -58,28 +59,15 @@ export function storedWrite(
 
 /** Returns what an entry of WAL streaming changes; nothing if a user's design has a format of its own. */
 export function pairsOfChanges(payload: Uint8Array): Pair[] {
-  try {
-    return decodeChanges(payload).flatMap(({ key, value }) => pairOf(key, value) ?? []);
-  } catch (error) {
-    if (error instanceof MalformedBytesError) return [];
-    throw error;
-  }
+  return attempt(() => decodeChanges(payload))?.flatMap(({ key, value }) => pairOf(key, value) ?? []) ?? [];
 }
 
 /** Returns the changes that a Raft entry requests. The list is empty unless the entry carries a client's operation. */
 export function pairsOfCommand(stored: Uint8Array): Pair[] {
   if (stored[0] !== 0) return [];
-  try {
-    const command = new Codec().decode(stored.subarray(1));
-    const fields: unknown = Array.isArray(command)
-      ? command[1]
-      : (command as { operation?: unknown } | null)?.operation;
-    const operation = typeof fields === "object" && fields !== null ? decodeOperation(fields) : undefined;
-    return operation === undefined ? [] : pairsOfOperation(operation);
-  } catch (error) {
-    if (error instanceof CodecError) return [];
-    throw error;
-  }
+  const command = attempt(() => new Codec().decode(stored.subarray(1)));
+  const operation = decodeOperation(fieldsOf(Array.isArray(command) ? command[1] : fieldsOf(command)["operation"]));
+  return operation === undefined ? [] : pairsOfOperation(operation);
 }
 
 export function pairsOfOperation(operation: ClientOperation): Pair[] {

@@ -7,23 +7,18 @@ export interface CausalGraph {
   readonly causes: Uint32Array;
 }
 
-/** Thrown if a cause does not come before its effect. */
-export class CausalOrderError extends Error {
-  override readonly name = "CausalOrderError";
-}
-
 /**
  * Builds the graph of the events numbered 0 to `events - 1`.
  *
  * @param causesOf the events that an event depends on directly
- * @throws CausalOrderError
+ * @throws RangeError if a cause does not come before its effect
  */
 export function causalGraph(events: number, causesOf: (event: number) => readonly number[]): CausalGraph {
   const offsets = new Uint32Array(events + 1);
   const causes: number[] = [];
   for (let event = 0; event < events; event++) {
     for (const cause of causesOf(event)) {
-      if (cause >= event) throw new CausalOrderError(`event ${event} cannot be caused by event ${cause}`);
+      if (cause >= event) throw new RangeError(`event ${event} cannot be caused by event ${cause}`);
       causes.push(cause);
     }
     offsets[event + 1] = causes.length;

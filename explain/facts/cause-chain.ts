@@ -2,6 +2,7 @@
 import { partitionPoint } from "../../host/partition-point.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { is, isHeard, type StoryRecord } from "./events.ts";
+import { isSync } from "./file-calls.ts";
 
 export interface CausalTrace {
   readonly records: readonly StoryRecord[];
@@ -40,7 +41,7 @@ export function chainBehind(trace: CausalTrace, moment: Moment, endsWith?: (reco
   for (const record of walkBack(trace, moment)) {
     if (record.index > (moment.index ?? Infinity)) continue;
     const later = chain.at(-1);
-    const isAfterDisk = later !== undefined && is(later, "file-synced", "range-synced", "directory-synced");
+    const isAfterDisk = later !== undefined && isSync(later);
     const isAfterNetwork = later !== undefined && is(later, "message-delivered");
     if (!isAfterDisk && !isAfterNetwork) waited += (later ?? moment).time - record.time;
     if (waited >= MAX_REACTION) break;

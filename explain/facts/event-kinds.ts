@@ -1,58 +1,6 @@
 import type { TraceKind } from "../../runs/events.ts";
 import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
 
-const OF_FILES: ReadonlySet<string> = new Set<TraceKind>([
-  "file-created",
-  "file-linked",
-  "file-renamed",
-  "files-exchanged",
-  "wal-created",
-  "manifest-created",
-  "checkpoint-created",
-  "file-unlinked",
-  "file-deleted",
-  "file-delete-started",
-  "version-installed",
-  "manifest-read",
-  "table-opened",
-  "table-missing",
-  "file-synced",
-  "range-synced",
-  "directory-synced",
-  "directory-created",
-  "directory-removed",
-  "file-truncated",
-  "lock-taken",
-  "lock-released",
-  "write-lost",
-  "write-misdirected",
-  "bit-rotted",
-  "damage-read",
-  "sync-lied",
-  "sync-interrupted",
-  ...FILE_LOSSES,
-]);
-
-const OF_NETWORK: ReadonlySet<string> = new Set<TraceKind>([
-  "message-dropped",
-  "message-held",
-  "message-delayed",
-  "message-repeated",
-  "frame-dropped",
-  "connection-opened",
-  "connection-closed",
-  "connection-reset",
-  "connection-timed-out",
-  "connection-refused",
-  "connection-unanswered",
-]);
-
-/** Returns what a kind of event is about. An unknown kind is about its node. */
-export function areaOfEvent(kind: string): "node" | "files" | "network" {
-  if (OF_FILES.has(kind)) return "files";
-  return OF_NETWORK.has(kind) ? "network" : "node";
-}
-
 const FAILURES: ReadonlySet<string> = new Set<TraceKind>([
   "host-wiped",
   "program-ended",

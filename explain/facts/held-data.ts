@@ -10,9 +10,7 @@ import { isCrash, replacesDisk } from "./outages.ts";
 export interface HeldFile {
   /** The index of the record of its last write, whose content has the data. */
   readonly lastWrite: number;
-  /** The bytes that were written since its last sync, and that no power loss has decided on yet. */
-  readonly unsyncedBytes: number;
-  /** Where those bytes are, with one range for each write. */
+  /** The bytes that no sync and no power loss has decided on yet, with one range for each write. */
   readonly unsynced: ByteRange[];
 }
 
@@ -84,10 +82,6 @@ function entriesIn(body: ContentValue | undefined, count: number): (ContentValue
   );
 }
 
-function createFile(lastWrite: number, unsynced: ByteRange[]): HeldFile {
-  return { lastWrite, unsynced, unsyncedBytes: unsynced.reduce((sum, { from, to }) => sum + to - from, 0) };
-}
-
 function exchangeFiles(files: Map<string, HeldFile>, path: string, to: string): void {
   const one = files.get(path);
   const other = files.get(to);
@@ -99,7 +93,7 @@ function exchangeFiles(files: Map<string, HeldFile>, path: string, to: string): 
 
 function applyToFiles(files: Map<string, HeldFile>, { index, data }: TraceRecord): void {
   if (replacesDisk({ data })) files.clear();
-  if (isEvent(data, "disk-crashed")) for (const [path, file] of files) files.set(path, createFile(file.lastWrite, []));
+  if (isEvent(data, "disk-crashed")) for (const [path, file] of files) files.set(path, { ...file, unsynced: [] });
   if (isEvent(data, "file-unlinked", "disk-lost-name")) files.delete(data.path);
   if (isEvent(data, "files-exchanged")) exchangeFiles(files, data.path, data.to);
   if (!isEvent(data, "file-written", "file-synced", "range-synced", "file-renamed", "disk-undid-rename")) return;
@@ -107,12 +101,12 @@ function applyToFiles(files: Map<string, HeldFile>, { index, data }: TraceRecord
   if (data.kind === "file-written") {
     const unsynced = file?.unsynced ?? [];
     unsynced.push({ from: data.position, to: data.position + data.bytes });
-    files.set(data.path, { lastWrite: index, unsynced, unsyncedBytes: (file?.unsyncedBytes ?? 0) + data.bytes });
+    files.set(data.path, { lastWrite: index, unsynced });
   } else if (file !== undefined && data.kind === "file-synced") {
-    files.set(data.path, createFile(file.lastWrite, []));
+    files.set(data.path, { ...file, unsynced: [] });
   } else if (file !== undefined && data.kind === "range-synced") {
     const unsynced = [...holesOutside(file.unsynced, data.position, data.position + data.bytes)];
-    files.set(data.path, createFile(file.lastWrite, unsynced));
+    files.set(data.path, { ...file, unsynced });
   } else if (file !== undefined) {
     files.delete(data.path);
     files.set(data.to ?? data.former ?? data.path, file);

@@ -16,14 +16,10 @@ export interface RunSummary {
 /** Measures what a reader may want to know of a run even if it breaks no promise. */
 export function summarise(operations: readonly RecordedOperation[], records: readonly TraceRecord[]): RunSummary {
   const writes = operations.filter(({ by, readOnly }) => by === "client" && !readOnly);
-  const stale = staleReads(registerHistory(operations), 0);
-  const oldest = [...stale].sort((one, other) => other.age - one.age)[0];
-  const read = oldest === undefined ? undefined : operations[oldest.read.index];
+  const [oldest] = staleReads(registerHistory(operations), 0).toSorted((one, other) => other.age - one.age);
+  const read = operations[oldest?.read.index ?? -1];
   return {
     outage: longestOutageOf(writes),
-    oldest:
-      read === undefined || oldest === undefined
-        ? undefined
-        : { age: oldest.age, answer: traceOfAnswer(read, records)?.index },
+    oldest: oldest && read && { age: oldest.age, answer: traceOfAnswer(read, records)?.index },
   };
 }

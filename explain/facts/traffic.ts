@@ -4,19 +4,21 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { SERVICES } from "../../topologies/definition/placement.ts";
 
 /** The packets of TCP itself. A reset is not routine: it is how a node learns that its peer is gone. */
-export const HANDSHAKE: ReadonlySet<unknown> = new Set(["syn", "syn-ack", "ack", "fin"]);
+const HANDSHAKE: ReadonlySet<unknown> = new Set(["syn", "syn-ack", "ack", "fin"]);
 
 /** Returns whether a record is about a routine message: a heartbeat, a poll, or a packet that opens or closes a connection. */
 export function isRoutineMessage({ data }: Pick<TraceRecord, "data">): boolean {
-  return (
-    data.kind.startsWith("message-") &&
-    (eventField(data, "routine") === true || HANDSHAKE.has(eventField(data, "packet")))
-  );
+  return isHandshake(data) || (data.kind.startsWith("message-") && eventField(data, "routine") === true);
 }
 
 /** Returns whether an event is about a packet that opens or closes a connection. */
 export function isHandshake(event: TraceRecord["data"]): boolean {
   return event.kind.startsWith("message-") && HANDSHAKE.has(eventField(event, "packet"));
+}
+
+/** Whether an event is about a packet of TCP itself, which carries nothing that a node said. */
+export function isControlPacket(event: TraceRecord["data"]): boolean {
+  return isHandshake(event) || eventField(event, "packet") === "rst";
 }
 
 /** Whether a machine is one of Faultline's services, which do nothing but answer requests. */

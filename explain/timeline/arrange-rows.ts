@@ -6,7 +6,7 @@ import { isDown } from "../facts/outages.ts";
 import { isService } from "../facts/traffic.ts";
 import { Presence, type EventSelection } from "./event-selection.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { listPositions } from "./row-position.ts";
+import { positionOf } from "./row-position.ts";
 import type { RecordRange, Repeats, RowTone, Sequence, SequenceArrow, SequenceRow } from "./sequence.ts";
 import { MAX_PROMPT_DELIVERY, type Transmission } from "./transmissions.ts";
 
@@ -115,7 +115,6 @@ function listArrows(
   { rows, merged }: Omit<Arrangement, "selected">,
   { range, found }: ArrangeOptions,
 ): SequenceArrow[] {
-  const positions = listPositions(rows, range);
   const countSentBefore = (record: number): number => partitionPoint(run.messages.all, ({ sent }) => sent < record);
   const messages = run.messages.all.slice(countSentBefore(range.first), countSentBefore(range.last + 1));
   const arrows: SequenceArrow[] = [];
@@ -129,8 +128,8 @@ function listArrows(
     const isHarm = run.harms.has(sent) || run.harms.has(answered ?? last);
     const tone = isHarm ? "harm" : toneOf(run, sent, found);
     const file = (run.at(sent).data as EventOf<"message-sent">).aboutFile;
-    const start = positions[rowRecordOf(merged, sent) - range.first] as number;
-    let end = positions[rowRecordOf(merged, last) - range.first] as number;
+    const start = positionOf(rows, rowRecordOf(merged, sent));
+    let end = positionOf(rows, rowRecordOf(merged, last));
     // A level arrow would seem to overtake an earlier message that arrives just below its row.
     if (end - start === 0.5 && selection.has(sent) && tips.get(to)?.has(end) !== true) end = start;
     if (!Number.isInteger(end)) tips.set(to, (tips.get(to) ?? new Set<number>()).add(end));

@@ -2,8 +2,9 @@ import { eventField, isEvent, type Padded, type RunEvent, type TraceKind } from 
 import { listKinds } from "../../runs/faults/fault-table.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
-import { isKeepAlive, isService } from "../facts/traffic.ts";
-import { isControlPacket, isOpeningPacket } from "./transmissions.ts";
+import { folderOf } from "../facts/file-calls.ts";
+import { isControlPacket, isKeepAlive, isService } from "../facts/traffic.ts";
+import { isOpeningPacket } from "./transmissions.ts";
 
 /** Events whose result has an event of its own. */
 const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
@@ -59,11 +60,7 @@ export function bookkeepingOf(
     // The block `openLog` traces its opening as a database first, and only that event names its directory.
     if (isEvent(data, "log-opened")) logDirectories.add(records[index - 1]?.data["database"]).add(undefined);
     if (isEvent(data, "host-started") && data.incarnation === 2) restarts.set(host, index);
-    if (isEvent(data, "file-written")) {
-      const path = String(eventField(data, "path"));
-      const directory = path.slice(0, Math.max(1, path.lastIndexOf("/")));
-      ownPaths.add(path).add(directory);
-    }
+    if (isEvent(data, "file-written")) ownPaths.add(data.path).add(folderOf(String(eventField(data, "path"))));
   }
   // oxlint-disable-next-line complexity
   return ({ index, host, data: traced }) => {

@@ -87,11 +87,12 @@ export class Followables {
   /** Returns the things of the story, and the nodes. */
   suggest(): Followable[] {
     const { story, machines } = this.run.source;
-    return withoutDuplicates([
+    const all = [
       ...[this.ofStory() ?? []].flat(),
       ...(story?.keys ?? [...this.keys]).slice(0, MAX_OFFERED).map((key) => this.name("key", key)),
       ...(story?.machines ?? machines.nodes).map((host) => this.name("node", host)),
-    ]);
+    ];
+    return [...new Map(all.map((each) => [each.query, each])).values()];
   }
 
   ofRecord(index: number): Followable[] {
@@ -193,8 +194,4 @@ export function parseWrite(name: string): Pair {
   const [key = "", ...rest] = name.split("=");
   const value = rest.join("=");
   return { key, value: value === "" || value === "∅" ? null : value };
-}
-
-function withoutDuplicates(all: readonly Followable[]): Followable[] {
-  return [...new Map(all.map((each) => [each.query, each])).values()];
 }

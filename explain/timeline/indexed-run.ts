@@ -6,10 +6,10 @@ import { bookkeepingOf } from "./bookkeeping.ts";
 import { arrivalBehind, type CausalTrace } from "../facts/cause-chain.ts";
 import type { StoryRecord } from "../facts/events.ts";
 import { findOutages, findPrimaries, type Lifetime } from "../facts/lifetimes.ts";
-import { isService } from "../facts/traffic.ts";
+import { isControlPacket, isService } from "../facts/traffic.ts";
 import type { SequenceSource } from "./sequence.ts";
 import { findRowOfStep } from "../story/steps/step-row.ts";
-import { findTransmissions, isControlPacket, type Transmission, type Transmissions } from "./transmissions.ts";
+import { findTransmissions, type Transmission, type Transmissions } from "./transmissions.ts";
 
 /** A recording with the relations between its records that selections of rows need. */
 export class IndexedRun {

@@ -1,5 +1,6 @@
 import { word } from "../story/words/word.ts";
 import type { Message } from "../../host/text/message.ts";
+import { isDecision } from "../../host/trace.ts";
 import { checkedMessage, english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
 import { render, say, type Language } from "../../messages/render.ts";
@@ -10,15 +11,15 @@ import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import type { Lifetime } from "../facts/lifetimes.ts";
-import { plainMessage } from "../story/words/plain-names.ts";
+import { plainMessage, plainQuotation } from "../story/words/plain-names.ts";
 import { isFact, listParts, type Fact } from "../story/fact.ts";
 import type { Part } from "../story/words/phrase.ts";
 import type { StoryStep } from "../story/story.ts";
-import { labelFault } from "./glyph-label.ts";
+import { labelFault } from "../describe-fault.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { isService } from "../facts/traffic.ts";
-import { isUntyped, nameMessageOf } from "../wording/message-name.ts";
-import { AS_TRACED, messageOf, shownParams } from "../wording/record-message.ts";
+import { isUntyped, nameMessageOf, withoutPadding } from "../wording/message-name.ts";
+import { AS_TRACED, describeDecision, isComplete, messageOf, shownParams } from "../wording/record-message.ts";
 import type { RowText } from "./sequence.ts";
 import { shortenHttp } from "../wording/shorten-http.ts";
 
@@ -84,8 +85,8 @@ function replaceEvent(fact: Fact, sentence: Message): Part {
 // oxlint-disable-next-line complexity
 export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   const { host, data } = record;
-  const event = messageOf(data);
-  const id = event.id === "decided-with-reasons" ? String(event.params["decided"]) : event.id;
+  const event = isDecision(data) ? describeDecision(data).message : messageOf(data);
+  const { id } = event;
   const group = eventField(data, "group");
   const namesGroup = group === undefined || shownParams(id).some(({ name }) => name === "group");
   // The name of the clients' common machine is a plural, so it cannot be the subject of what one client does.
@@ -116,7 +117,7 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
     return checkedMessage("row-one-partition-ended", params);
   const write = findSyncedWrite(run, record.index);
   if (typeof write?.value === "string")
-    return checkedMessage(/\d\.log$/.test(String(params["path"])) ? "row-write-logged" : "row-write-synced", {
+    return checkedMessage(/\d\.log$/.test(String(eventField(data, "path"))) ? "row-write-logged" : "row-write-synced", {
       ...params,
       key: write.key,
       value: write.value,
@@ -159,28 +160,25 @@ function formsOf(data: TraceRecord["data"]): string[] {
     return [data.outcome === "reply" && !isUntyped(data) ? "reply" : "reply-with-outcome"];
   if (isEvent(data, "message-sent") && data.packet === "syn") return ["connecting"];
   if (isEvent(data, "host-started")) return [eventField(data, "incarnation") === 1 ? kind : "host-restarted"];
-  if (isEvent(data, "fault-began", "fault-ended") && data.program !== undefined) return [`${kind}-${data.fault}`];
-  if (
-    isEvent(data, "fault-began", "fault-ended") &&
-    (data.fault === "operator" || String(eventField(data, "fault")).startsWith("clock-"))
-  )
-    return [];
-  if (isEvent(data, "fault-began") && ["upgrade", "rollback", "graceful-stop"].includes(data.fault)) return [];
+  if (isEvent(data, "fault-began", "fault-ended")) {
+    if (data.program !== undefined) return [`${kind}-${data.fault}`];
+    if (/^(operator$|clock-)/.test(data.fault)) return [];
+    if (kind === "fault-began" && ["upgrade", "rollback", "graceful-stop"].includes(data.fault)) return [];
+  }
   if (kind === "open-failed" && eventField(data, "code") === "EISDIR") return [];
   if (isEvent(data, "compaction-finished") && data.outputs === "") return [];
   return [kind];
 }
 
 function fitting(ids: readonly string[], params: Message["params"]): Message | undefined {
-  const id = ids.find((each) => isMessageId(each) && shownParams(each).every(({ name }) => name in params));
-  return id === undefined ? undefined : { id, params };
+  return ids.map((id) => ({ id, params })).find(isComplete);
 }
 
 /** Returns a word or two for the arrow of a record, or for its mark on a lane. */
 export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
   const message = run.messages.byRecord[index];
   if (message === undefined) {
-    if (isEvent(data, "fault-began")) return printable(labelFault(data, language));
+    if (isEvent(data, "fault-began")) return printable(labelFault(data.fault, data.program, language));
     // Each group has its own terms, and one bar covers all groups of a node. Two nodes would seem to lead the same term.
     if (data.kind === "became-leader" && eventField(data, "group") !== undefined)
       return say(language, "lane-label-group-leader");
@@ -199,20 +197,19 @@ export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language:
 
 /** An arrow has little room. A reply is known by its result, and a call of a shared disk points at its file. */
 function shortNameOf(data: TraceRecord["data"]): Message {
-  const whole = nameMessageOf(data);
   const { outcome, detail, aboutFile, aboutType } = data as EventOf<"message-sent">;
-  if (detail !== undefined) return checkedMessage("message-name", { name: whole.params["detail"] ?? detail });
+  if (detail !== undefined) return checkedMessage("message-name", { name: withoutPadding(detail) });
   if (outcome === "ok") return checkedMessage("lane-label-ok");
   const isOfFile = outcome === undefined && aboutFile !== undefined && aboutType !== undefined;
-  return isOfFile ? checkedMessage("message-name", { name: aboutType }) : whole;
+  return isOfFile ? checkedMessage("message-name", { name: aboutType }) : nameMessageOf(data);
 }
 
 function describeContent(run: IndexedRun, record: TraceRecord, language: Language): string {
   const { index, data } = record;
   if (storesLongValue(run, record)) return describeBody(run, index, language);
-  if (isEvent(data, "decided")) {
-    const { id, params } = plainMessage(run.source.story ?? {}, messageOf(data));
-    return id === "decided-with-reasons" ? `(${params["reasons"]})` : "";
+  if (isDecision(data)) {
+    const { reasons } = describeDecision(data);
+    return reasons === "" ? "" : `(${plainQuotation(run.source.story ?? {}, reasons)})`;
   }
   const message = run.messages.byRecord[index];
   // The sentences of these events already have the key and the value.

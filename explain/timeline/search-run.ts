@@ -9,11 +9,12 @@ import { causalFuture, causalPast } from "../facts/causality.ts";
 import { isFailureEvent } from "../facts/event-kinds.ts";
 import { isCrash } from "../facts/outages.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { matcherOf, patternOf, type Matcher } from "./match.ts";
 import { filesIn, fullFileName, keysIn, writesIn } from "./mentions.ts";
-import type { Query, Status, Token } from "./query.ts";
+import { timesOf, type Query, type SearchOperator, type Status, type Token } from "./query.ts";
 import { describeRecord } from "./row-text.ts";
 import { findStateChanges, mayNameState } from "./state-changes.ts";
+
+type Matcher = (record: TraceRecord) => boolean;
 
 /** Searches the records of a run by their fields, their contents and the words that the timeline shows in any language. */
 export class RunSearch {
@@ -34,26 +35,50 @@ export class RunSearch {
    * @param phrase a text that a record may show instead of matching the query
    */
   find(query: Query, selected: number | undefined, phrase?: string): Uint8Array {
-    const statuses = new Map<Status, Matcher>();
-    const matches = matcherOf(query, {
-      widen: (token) => this.widen(token),
-      has: (record, status) => {
-        if (!statuses.has(status)) statuses.set(status, this.testStatus(status, selected));
-        return statuses.get(status)?.(record) === true;
-      },
+    const tests = query.tokens.map((token): Matcher => {
+      const [own, wider] = [this.testFields(token, selected), this.widen(token)];
+      return (record) => (own(record) || wider?.(record) === true) !== token.negated;
     });
     const shows = phrase === undefined ? undefined : this.testWords(phrase);
     const found = new Uint8Array(this.run.records.length);
-    for (const record of this.run.records) if (matches(record) || shows?.(record) === true) found[record.index] = 1;
+    for (const record of this.run.records)
+      if (tests.every((test) => test(record)) || shows?.(record) === true) found[record.index] = 1;
     return found;
   }
 
+  private testFields({ field, comparison, values }: Token, selected: number | undefined): Matcher {
+    const words = values.map((value) => value.toLowerCase());
+    const fits = testPatterns(values);
+    switch (field) {
+      case undefined:
+        return (record) => contains(record, words[0] ?? "");
+      case "node":
+        return ({ host }) => fits(host);
+      case "kind":
+        return ({ data: { kind } }) => words.some((word) => kind.includes(word)) || fits(kind);
+      case "status": {
+        const tests = values.map((value) => this.testStatus(value as Status, selected));
+        return (record) => tests.some((test) => test(record));
+      }
+      case "time": {
+        const ranges = values.map(timesOf).filter((range) => range !== undefined);
+        return ({ time }) => ranges.some(([from, to]) => compares(time, comparison, from, to));
+      }
+      default:
+        return ({ data: { [field]: found } }) => {
+          if (found === undefined) return false;
+          if (comparison === ":") return fits(String(found));
+          return values.some((value) => compares(Number(found), comparison, Number(value), Number(value)));
+        };
+    }
+  }
+
+  /** Returns a test for the records that a token matches by more than their own fields, such as by their sentence. */
   private widen({ field, comparison, values }: Token): Matcher | undefined {
     if (comparison !== ":") return undefined;
     const { run } = this;
     const names = field === "file" ? values.map(baseName).flatMap((name) => [name, fullFileName(name)]) : values;
-    const patterns = names.map(patternOf);
-    const fits = (text: unknown): boolean => typeof text === "string" && patterns.some((each) => each.test(text));
+    const fits = testPatterns(names);
     switch (field) {
       case undefined:
         return this.testWords(values[0] ?? "");
@@ -142,6 +167,38 @@ export class RunSearch {
       }
     }
   }
+}
+
+function compares(found: number, comparison: SearchOperator, from: number, to: number): boolean {
+  switch (comparison) {
+    case ":":
+      return found >= from && found <= to;
+    case "<":
+      return found < from;
+    case "<=":
+      return found <= to;
+    case ">":
+      return found > to;
+    case ">=":
+      return found >= from;
+  }
+}
+
+/** Searches the record's data. This is faster than rendering its sentence, and independent of the language. */
+function contains({ host, data }: TraceRecord, word: string): boolean {
+  if (host.toLowerCase().includes(word)) return true;
+  for (const name in data) {
+    const value = data[name];
+    if (typeof value === "string" && value.toLowerCase().includes(word)) return true;
+  }
+  return false;
+}
+
+/** Returns a test for the texts that equal one of the values, in any case. `*` matches any text. */
+function testPatterns(values: readonly string[]): (text: unknown) => boolean {
+  const escaped = values.map((value) => value.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll("*", ".*"));
+  const pattern = new RegExp(`^(${escaped.join("|")})$`, "iu");
+  return (text) => typeof text === "string" && pattern.test(text);
 }
 
 /** The number and the time of a row match only as a whole, or a search for "2" would find most rows. */

@@ -41,28 +41,29 @@ export function findStateChanges(source: SequenceSource): Map<number, Message[]>
     const [beat, before] = [Math.floor(film.beatOf(index)), shown.get(host)];
     if (beat === before?.beat) continue;
     const states = describeStates(film.at(index), host);
-    for (const [subject, words] of states) if (before?.states.get(subject)?.id !== words.id) add(index, words);
+    for (const [state, words] of states) if (before?.states.has(state) !== true) add(index, words);
     shown.set(host, { beat, states });
   }
   return changes;
 }
 
-/** Returns the words for a machine, and for each of its links, log entries and tables, that is not in its ordinary state. */
+/** Returns the words for each unusual state of a machine, its links, its log entries and its tables, by a name of that state. */
 function describeStates({ nodes, disks, cuts }: Scene, host: string): Map<string, Message> {
   const states = new Map<string, Message>();
   const node = nodes.find((each) => each.host === host);
   const { power } = node ?? disks.find((each) => each.host === host) ?? {};
   if (power === undefined) return states;
-  if (power !== "on") states.set("power", checkedMessage(`picture-power-${power}`));
+  if (power !== "on") states.set(power, checkedMessage(`picture-power-${power}`));
   for (const { from, to } of cuts)
     if (from === host) states.set(`link ${to}`, checkedMessage("inspector-cut", { hosts: to }));
   for (const { group, log = [], tables } of node?.stores ?? []) {
     for (const cell of log) {
       const state = NOTED_CELL_STATES.find((each) => each === cell.state);
-      if (state !== undefined) states.set(`entry ${group} ${cell.index}`, checkedMessage(`picture-cell-${state}`));
+      if (state !== undefined)
+        states.set(`entry ${group} ${cell.index} ${state}`, checkedMessage(`picture-cell-${state}`));
     }
     for (const { path, state } of tables)
-      if (state !== "live") states.set(path, checkedMessage(`picture-table-${state}`));
+      if (state !== "live") states.set(`${path} ${state}`, checkedMessage(`picture-table-${state}`));
   }
   return states;
 }

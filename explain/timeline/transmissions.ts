@@ -1,7 +1,7 @@
 import { MILLISECOND } from "../../host/time.ts";
 import { eventField, isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { isHandshake } from "../facts/traffic.ts";
+import { isControlPacket } from "../facts/traffic.ts";
 
 /** A message that waits or travels for longer has a second row, so that the delay can be seen. */
 export const MAX_PROMPT_DELIVERY = 20 * MILLISECOND;
@@ -33,11 +33,6 @@ export interface Transmissions {
    * promptly and tried no other machine before, because only then can the beginning stand for the sending.
    */
   readonly firstRequests: ReadonlyMap<number, Transmission>;
-}
-
-/** Whether an event is about a packet of TCP itself, which carries nothing that a node said. */
-export function isControlPacket(data: TraceRecord["data"]): boolean {
-  return isHandshake(data) || eventField(data, "packet") === "rst";
 }
 
 /** Whether an event is about one of the two packets that must arrive before a caller can send its request. */

@@ -4,81 +4,14 @@ import type { TraceEvent } from "../../host/trace.ts";
 import { formatTime, shortened } from "../../messages/format.ts";
 import { printable } from "../../messages/printable.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
-import type { EventOf } from "../../runs/events.ts";
+import { asDeclared, type EventOf } from "../../runs/events.ts";
 import { describePlace } from "../../topologies/definition/assertion.ts";
 import { isRead, shownOperation } from "../contents/shown-operations.ts";
-import { nameMessageOf } from "./message-name.ts";
+import { isUntyped, nameMessageOf } from "./message-name.ts";
 
 type Params = Message["params"];
 
-/**
- * Returns the candidates for an event, best first, or undefined to leave the event to the next rule.
- *
- * @param plain the messages that are named after the event's kind
- */
-type Rule = (params: Params, plain: readonly Message[], event: TraceEvent) => readonly Message[] | undefined;
-
-/** The rules for families of kinds, by the beginning of the kind. They precede those for single kinds. */
-const BY_PREFIX: readonly (readonly [string, Rule])[] = [
-  ["client-", (params, plain, { kind }) => [...operationMessages(kind, params), ...plain]],
-  ["message-", describePacket],
-  ["fault-", describeSpecialFault],
-];
-
-/** The kinds whose template depends on their fields, or is not named after them. */
-const BY_KIND: ReadonlyMap<string, Rule> = new Map(
-  Object.entries<Rule>({
-    "fault-began": describeFaultBeginning,
-    "disk-lost-name": (params) =>
-      "olderIsBack" in params ? toMessages(params, "event-disk-lost-to-older") : undefined,
-    // The traces of earlier releases do not say what was left of the file.
-    "disk-lost-bytes": (params, _, event) =>
-      "sizeAfter" in params ? [describeLostBytes(event as EventOf<"disk-lost-bytes">, params)] : undefined,
-    // Paths begin at the top of the disk, so a reader would take "/" for the root directory of the program.
-    "directory-synced": (params) =>
-      params["path"] === "/" ? toMessages(params, "event-data-directory-synced") : undefined,
-    "file-written": (params, plain) => [...toMessages(params, "event-file-written-short"), ...plain],
-    // A compiled program's call succeeds after this error, because the runtime then opens the directory as such.
-    "open-failed": (params, plain) => {
-      if (params["code"] !== "EISDIR") return undefined;
-      const id = params["path"] === "/" ? "event-open-data-directory" : "event-open-directory";
-      return [...toMessages(params, id), ...plain];
-    },
-    "file-truncated": (params) =>
-      Number(params["length"]) > Number(params["formerSize"]) ? toMessages(params, "event-file-extended") : undefined,
-    "key-stored": (params) => {
-      const id = params["value"] === NOTHING ? "trace-key-deleted" : "trace-key-stored";
-      return toMessages(params, `${id}-for`, id);
-    },
-    "program-exited": (params, plain) => [
-      ...plain,
-      ...toMessages(params, "event-program-terminated", "event-program-finished"),
-    ],
-    "program-ended": (params) =>
-      ["panicked", "ended", "killed", "trapped"].map((how) => ({ id: `event-program-${how}`, params })),
-    "program-hangs": (params) => toMessages(params, "event-program-not-listening", "event-program-not-answering"),
-    "program-waits": (params) =>
-      ["threads-at", "threads", "thread-at", "thread", "promise", "loop"].map((what) => ({
-        id: `event-program-waits-${what}`,
-        params,
-      })),
-    "handler-panicked": (params, plain) => {
-      if (params["part"] === "handler") return undefined;
-      const id = `event-part-failed-${params["part"]}`;
-      return [...toMessages(params, params["frames"] === "" ? id : `${id}-at`), ...plain];
-    },
-    "program-assertion-broken": (params, _, event) => [
-      describeAssertion(event as EventOf<"program-assertion-broken">, params),
-    ],
-    // Without a `packet` field, the event means that a node ignored the message, not that the network lost it.
-    "message-dropped": (params) => toMessages(params, "trace-message-ignored"),
-    // The shared disk's operator calls a step an action.
-    "operator-step": (params) =>
-      params["action"] === undefined
-        ? undefined
-        : toMessages({ ...params, step: params["action"] }, "event-operator-step"),
-  }),
-);
+const WAITS = ["threads-at", "threads", "thread-at", "thread", "promise", "loop"];
 
 /**
  * Returns the messages that may describe an event, best first. The caller must check that the parameters fit, because a
@@ -87,46 +20,94 @@ const BY_KIND: ReadonlyMap<string, Rule> = new Map(
 export function candidatesFor(event: TraceEvent, params: Params): readonly Message[] {
   const { kind } = event;
   const plain = toMessages(params, `event-${kind}`, `trace-${kind}`);
-  const [, ofFamily] = BY_PREFIX.find(([prefix]) => kind.startsWith(prefix)) ?? [];
-  return (
-    ofFamily?.(params, plain, event) ??
-    BY_KIND.get(kind)?.(params, plain, event) ??
-    describeFailedCall(params, plain, event) ??
-    plain
-  );
+  if (kind.startsWith("client-")) return [...operationMessages(event, params), ...plain];
+  if (kind.startsWith("message-") && event["packet"] !== undefined) return describePacket(event, params);
+  if (event["injected"] !== undefined && kind.endsWith("-failed")) return describeFailedCall(event, params, plain);
+  return [...listSpecialMessages(event, params), ...plain];
+}
+
+/** Returns the candidates of the kinds whose template depends on their fields, or is not named after them. */
+// oxlint-disable-next-line complexity
+function listSpecialMessages(traced: TraceEvent, params: Params): Message[] {
+  const among = (...ids: string[]): Message[] => toMessages(params, ...ids);
+  const event = asDeclared(traced);
+  switch (event.kind) {
+    case "fault-began":
+    case "fault-ended":
+      return describeFault(event as EventOf<"fault-began" | "fault-ended">, params);
+    case "disk-lost-name":
+      return traced["olderIsBack"] === undefined ? [] : among("event-disk-lost-to-older");
+    case "disk-lost-bytes":
+      return traced["sizeAfter"] === undefined ? [] : [describeLostBytes(event as EventOf<"disk-lost-bytes">, params)];
+    case "directory-synced":
+      // Paths begin at the top of the disk, so a reader would take "/" for the root directory of the program.
+      return event.path === "/" ? among("event-data-directory-synced") : [];
+    case "file-written":
+      return among("event-file-written-short");
+    case "file-truncated":
+      return event.length > Number(event.formerSize) ? among("event-file-extended") : [];
+    case "key-stored": {
+      const id = event.value === NOTHING ? "trace-key-deleted" : "trace-key-stored";
+      return among(`${id}-for`, id);
+    }
+    case "program-exited":
+      return among(
+        "event-program-exited",
+
+        "event-program-terminated",
+        "event-program-finished",
+      );
+    case "program-ended":
+      return among(...["panicked", "ended", "killed", "trapped"].map((how) => `event-program-${how}`));
+    case "program-hangs":
+      return among("event-program-not-listening", "event-program-not-answering");
+    case "program-waits":
+      return among(...WAITS.map((what) => `event-program-waits-${what}`));
+    case "handler-panicked":
+      return event.part === "handler"
+        ? []
+        : among(`event-part-failed-${event.part}${event.frames === "" ? "" : "-at"}`);
+    case "program-assertion-broken":
+      return [describeAssertion(event as EventOf<"program-assertion-broken">, params)];
+    case "message-dropped":
+      // Without a `packet` field, the event means that a node ignored the message, not that the network lost it.
+      return among("trace-message-ignored");
+    case "operator-step":
+      // The shared disk's operator calls a step an action.
+      return traced["action"] === undefined
+        ? []
+        : toMessages({ ...params, step: String(traced["action"]) }, "event-operator-step");
+    default:
+      return [];
+  }
 }
 
 function toMessages(params: Params, ...ids: readonly string[]): Message[] {
   return ids.map((id) => ({ id, params }));
 }
 
-function describePacket(params: Params, _plain: readonly Message[], event: TraceEvent): Message[] | undefined {
-  if (!("packet" in params)) return undefined;
+function describePacket(event: TraceEvent, params: Params): Message[] {
+  const { kind, outcome, detail } = event;
   const name = nameMessageOf(event);
   // In Chinese, "sends a read refused" would say that the sending was refused, so replies have their own sentences.
-  const refusal = name.id === "message-name-refused-detail" ? ["-refusal"] : [];
-  const forms = "outcome" in params ? [...refusal, "-reply", ""] : [""];
-  const named = { ...params, ...name.params, message: name.id };
-  return forms.map((form) => ({ id: `trace-${event.kind}${form}`, params: named }));
+  const isRefusal = outcome === "refused" && detail !== undefined && event["name"] !== undefined && !isUntyped(event);
+  const forms = outcome === undefined ? [""] : [...(isRefusal ? ["-refusal"] : []), "-reply", ""];
+  return toMessages({ ...params, ...name.params, message: name.id }, ...forms.map((form) => `trace-${kind}${form}`));
 }
 
-/** Describes an operator's step, or a fault of one program on a machine. */
-function describeSpecialFault(params: Params, plain: readonly Message[], { kind }: TraceEvent): Message[] | undefined {
+function describeFault(event: EventOf<"fault-began" | "fault-ended">, params: Params): Message[] {
+  const { kind, fault, program, clockStepNs: step } = event;
   // A plan lists an operator's steps among its faults, but they must not be described as failures.
-  if (params["fault"] === "operator") return [{ id: `trace-operator-${kind}`, params }, ...plain];
-  if (!("program" in params)) return undefined;
-  return [{ id: `event-${params["fault"]}-${kind === "fault-began" ? "begins" : "ends"}`, params }, ...plain];
-}
-
-function describeFaultBeginning(params: Params, plain: readonly Message[]): Message[] {
-  const { fault, clockStepNs: step } = params;
+  if (fault === "operator") return toMessages(params, `trace-operator-${kind}`);
+  if (program !== undefined) return toMessages(params, `event-${fault}-${kind === "fault-began" ? "begins" : "ends"}`);
+  if (kind === "fault-ended") return [];
   if (fault === "upgrade" || fault === "rollback" || fault === "graceful-stop")
-    return [{ id: `event-${fault}-begins`, params }];
+    return toMessages(params, `event-${fault}-begins`);
   // Readers take the bare name for a fault of the network.
-  if (fault === "short-transfer") return [{ id: "event-disk-fault-began", params }];
-  if (typeof step !== "number") return [{ id: "event-clock-drifts", params }, ...plain];
+  if (fault === "short-transfer") return toMessages(params, "event-disk-fault-began");
+  if (typeof step !== "number") return toMessages(params, "event-clock-drifts");
   const id = step < 0 ? "event-clock-set-back" : "event-clock-set-forward";
-  return [{ id, params: { ...params, amount: formatTime(Math.abs(step)) } }];
+  return toMessages({ ...params, amount: formatTime(Math.abs(step)) }, id);
 }
 
 function describeAssertion(broken: EventOf<"program-assertion-broken">, params: Params): Message {
@@ -135,11 +116,13 @@ function describeAssertion(broken: EventOf<"program-assertion-broken">, params: 
 }
 
 /** Describes a call on a disk that failed. Failed operations of nodes have their own templates. */
-function describeFailedCall(params: Params, plain: readonly Message[], { kind }: TraceEvent): Message[] | undefined {
-  if (!("injected" in params && kind.endsWith("-failed"))) return undefined;
-  const id = params["applied"] === "true" ? "trace-call-failed-applied" : "trace-call-failed";
+function describeFailedCall({ kind, code, path, applied }: TraceEvent, params: Params, plain: Message[]): Message[] {
+  // A compiled program's call succeeds after this error, because the runtime then opens the directory as such.
+  if (kind === "open-failed" && code === "EISDIR")
+    return [...toMessages(params, path === "/" ? "event-open-data-directory" : "event-open-directory"), ...plain];
+  const id = applied === true ? "trace-call-failed-applied" : "trace-call-failed";
   const call = { id, params: { ...params, call: kind.slice(0, -"-failed".length) } };
-  return [...plain.filter(({ id }) => id !== "event-close-failed"), call];
+  return kind === "close-failed" ? [call] : [...plain, call];
 }
 
 /** Says whether a power loss has left a file empty, shorter, or with other bytes. */
@@ -153,9 +136,9 @@ function describeLostBytes(loss: EventOf<"disk-lost-bytes">, params: Params): Me
 }
 
 /** Describes what a client asked for or was told, with the value and the node where the event has them. */
-function operationMessages(kind: string, fields: Params): Message[] {
-  const { op, value, outcome } = fields;
-  if (op === "custom") return customMessages(kind, fields);
+function operationMessages(event: TraceEvent, fields: Params): Message[] {
+  const { kind, op, value, outcome } = event;
+  if (op === "custom") return customMessages(event, fields);
   const { compact, hasResult = false } = shownOperation(op);
   // Transactions and scans can be very long.
   const shown = value === undefined ? {} : { value: shortened(compactText(String(value), compact)) };
@@ -172,8 +155,7 @@ function operationMessages(kind: string, fields: Params): Message[] {
 }
 
 /** Describes a call of a user's workload. Its name is never translated, because its meaning is not known. */
-function customMessages(kind: string, fields: Params): Message[] {
-  const { call, value, outcome } = fields;
+function customMessages({ kind, call, value, outcome }: TraceEvent, fields: Params): Message[] {
   if (call === undefined) return [];
   const params = {
     ...fields,

@@ -2,25 +2,14 @@ import type { Message } from "../../host/text/message.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { render, type Language } from "../../messages/render.ts";
-import { HANDSHAKE, isRoutineMessage } from "../facts/traffic.ts";
-
-/** What people call a message of the network. */
-export interface NamedMessage {
-  /** "AppendEntries 12", "vote refused", "LOOKUP 000012.sst". */
-  readonly name: string;
-  /**
-   * Whether the message is also sent in an idle cluster: a heartbeat, a poll, or a packet that opens or closes a
-   * connection.
-   */
-  readonly routine: boolean;
-}
+import { isControlPacket } from "../facts/traffic.ts";
 
 /** What clients append to the label of a value: its size, and filler (runs/plans/plan.ts). */
 const PADDING = /\|\d+\|[.…]*$/;
 
-/** Names the message of a "message-sent", "-held", "-delivered" or "-dropped" record. Each of them has the name. */
-export function messageName(record: Pick<TraceRecord, "data">, language: Language = "en"): NamedMessage {
-  return { name: render(nameMessageOf(record.data), language), routine: isRoutineMessage(record) };
+/** Names the message of an event of the network: "AppendEntries 12", "vote refused", "LOOKUP 000012.sst". */
+export function messageName(event: TraceRecord["data"], language: Language = "en"): string {
+  return render(nameMessageOf(event), language);
 }
 
 /**
@@ -42,16 +31,20 @@ export function nameMessageOf(event: TraceRecord["data"]): Message {
     return key === undefined ? { id, params: {} } : { id: `${id}-about`, params: { key } };
   }
   if (name === undefined) {
-    const isControl = HANDSHAKE.has(packet) || packet === "rst";
     const size = bytes === undefined ? "" : ` ${String(bytes)} B`;
     return {
       id: "message-name",
-      params: { name: isControl ? String(packet).toUpperCase() : `${String(packet)}${size}` },
+      params: { name: isControlPacket(event) ? String(packet).toUpperCase() : `${String(packet)}${size}` },
     };
   }
   const plain = `message-name-${String(outcome)}`;
   const id = [...(detail === undefined ? [] : [`${plain}-detail`]), plain].find(isMessageId) ?? "message-name";
-  return { id, params: { name: String(name), detail: String(detail ?? "").replace(PADDING, "") } };
+  return { id, params: { name: String(name), detail: withoutPadding(detail ?? "") } };
+}
+
+/** Returns the detail of a reply as people are shown it. */
+export function withoutPadding(detail: unknown): string {
+  return String(detail).replace(PADDING, "");
 }
 
 /** Whether a message has no field for its type. The trace then calls it by the names of its fields, in braces. */

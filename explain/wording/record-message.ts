@@ -15,31 +15,33 @@ export const AS_TRACED = "trace-as-traced";
  * @param omitsReasons leaves out the reasons for a decision of a built-in design that its template does not mention
  */
 export function messageOf(event: TraceEvent, omitsReasons = false): Message {
-  if (isDecision(event)) return decisionMessage(event, omitsReasons);
-  const params = paramsOf(withoutAbout(event));
-  const fitting = candidatesFor(event, params).find(
-    (message) => isMessageId(message.id) && shownParams(message.id).every(({ name }) => name in message.params),
-  );
+  if (isDecision(event)) {
+    const { message, reasons, isGeneric } = describeDecision(event);
+    if (reasons === "" || (omitsReasons && !isGeneric)) return message;
+    return { id: "decided-with-reasons", params: { ...message.params, decided: message.id, reasons } };
+  }
+  const fitting = candidatesFor(event, paramsOf(withoutAbout(event))).find(isComplete);
   return fitting ?? { id: AS_TRACED, params: { text: asTraced(event) } };
 }
 
-/**
- * Describes a node's decision, followed by the reasons that its template does not mention. Decisions of a user's design
- * use a generic template.
- */
-function decisionMessage(event: Decision, omitsReasons: boolean): Message {
+/** Whether a message has a template, and all the parameters that this shows. */
+export function isComplete({ id, params }: Message): boolean {
+  return isMessageId(id) && shownParams(id).every(({ name }) => name in params);
+}
+
+/** Returns the sentence of a node's decision, and the reasons that it does not mention. A user's design gets a generic one. */
+export function describeDecision(event: Decision): { message: Message; reasons: string; isGeneric: boolean } {
   const { kind: _kind, group: _group, decision, outcome, ...reasons } = event;
   const params = paramsOf({ ...event, decision: printable(decision), outcome: printable(outcome) });
   const own = `decided-${decision}-${outcome}`;
-  const id = isMessageId(own) && shownParams(own).every(({ name }) => name in params) ? own : "decided-as-traced";
+  const id = isComplete({ id: own, params }) ? own : "decided-as-traced";
   const named = shownParams(id).map(({ name }) => name);
   const rest = Object.entries(reasons).flatMap(([name, value]) => {
     if (value === undefined || value === "" || named.includes(name)) return [];
     if (/.Ns$/.test(name) && typeof value === "number") return `${name.slice(0, -2)}=${signedDuration(value)}`;
     return `${name}=${fieldText(typeof value === "string" ? shortened(value) : value)}`;
   });
-  if (rest.length === 0 || (omitsReasons && id === own)) return { id, params };
-  return { id: "decided-with-reasons", params: { ...params, decided: id, reasons: printable(rest.join(", ")) } };
+  return { message: { id, params }, reasons: printable(rest.join(", ")), isGeneric: id !== own };
 }
 
 function signedDuration(nanoseconds: number): string {
@@ -75,7 +77,7 @@ function asTraced({ kind, ...fields }: TraceEvent): string {
 }
 
 /** A design in plain JavaScript can trace any value. */
-function fieldText(value: unknown): string {
+export function fieldText(value: unknown): string {
   if (typeof value === "string") return /^[^\s"]+$/.test(value) ? value : JSON.stringify(value);
   try {
     return typeof value === "number" || typeof value === "bigint" ? String(value) : JSON.stringify(value);

@@ -1,5 +1,5 @@
 import type { Pair } from "../../explain/contents/stored-pairs.ts";
-import { nameFault } from "../../explain/timeline/glyph-label.ts";
+import { labelFault } from "../../explain/describe-fault.ts";
 import type { Message } from "../../host/text/message.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { isMessageId, type MessageId } from "../../messages/english.ts";
@@ -116,7 +116,7 @@ export class Words {
   /** @param active as in `NodeScene.faults` */
   fault(active: string): string {
     const [kind = "", program] = active.split(/ (.*)/s);
-    return kind === "wipe" ? this.say("picture-wiped") : this.spell(nameFault(kind, program, this.language));
+    return kind === "wipe" ? this.say("picture-wiped") : this.spell(labelFault(kind, program, this.language));
   }
 
   value(value: string | null | undefined): string {
@@ -200,7 +200,7 @@ export class Words {
       ...(typeof name === "string" && { name: this.keysIn(name).replace(/^\S+(?= )/, (op) => this.word("op", op)) }),
       ...(outcome === "refused" && typeof detail === "string" && { detail: this.word("code", detail) }),
     };
-    return messageName({ data: { ...data, ...own } }, this.language).name;
+    return messageName({ ...data, ...own }, this.language);
   }
 
   /** "leader · term 2", "leader t2", or why the node does nothing. */

@@ -5,10 +5,7 @@ import { describeFault } from "../../explain/describe-fault.ts";
 import { formatCount, formatMoment, formatTime } from "../../messages/format.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
-import { glyphLabel } from "../../explain/timeline/glyph-label.ts";
 import type { MessageId } from "../../messages/english.ts";
-import { buildLanes } from "../../explain/timeline/lanes.ts";
-import { messageOf } from "../../explain/wording/record-message.ts";
 import { perfettoTrace } from "../../explain/timeline/perfetto.ts";
 import type { FaultFate, FaultReport } from "../../runs/faults/fault-report.ts";
 import { planSize } from "../../runs/shrink/items.ts";
@@ -68,10 +65,7 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
           <button
             type="button"
             onClick={() => {
-              const lanes = buildLanes(view.records, view.source.machines, view.sequence.lifetimes);
-              const trace = perfettoTrace(view.records, lanes, (begin, end) => {
-                return glyphLabel(begin, view.language.value, end) || page.words(messageOf(begin.data));
-              });
+              const trace = perfettoTrace(view.source, view.sequence.lifetimes, view.language.value);
               download(`${fileStem({ scenario, topology, seed })}.perfetto.json`, JSON.stringify(trace));
             }}
           >

@@ -1,5 +1,5 @@
 import type { Lifetime } from "../../explain/facts/lifetimes.ts";
-import { buildLanes } from "../../explain/timeline/lanes.ts";
+import { findSpans } from "../../explain/timeline/spans.ts";
 import type { SequenceSource } from "../../explain/timeline/sequence.ts";
 
 /** What the overview shows on a machine's lane, in the order of drawing. */
@@ -27,15 +27,10 @@ export function findLifetimeSpans(records: SequenceSource["records"], lifetimes:
 }
 
 /** Returns the faults, flushes and compactions of a run, in the order of their beginnings. */
-export function findMarkSpans({ records, machines }: SequenceSource): OverviewSpan[] {
-  const spans: OverviewSpan[] = [];
-  for (const { marks } of buildLanes(records, machines)) {
-    for (const { kind, begin, end } of marks) {
-      if (kind !== "fault" && kind !== "flush" && kind !== "compaction") continue;
-      spans.push({ kind, host: begin.host, from: begin.time, to: end.time });
-    }
-  }
-  return spans.sort((one, other) => one.from - other.from);
+export function findMarkSpans({ records }: SequenceSource): OverviewSpan[] {
+  return findSpans(records).flatMap(({ kind, begin, end = records.at(-1) ?? begin }) =>
+    kind === "operation" || kind === "stall" ? [] : { kind, host: begin.host, from: begin.time, to: end.time },
+  );
 }
 
 /** Converts spans to ranges of whole pixels, and joins those that touch, so that a long run needs few shapes. */

@@ -1,11 +1,11 @@
 import { decodedValue } from "../../../host/message-name.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import { nameOfStored } from "../../../topologies/operations/stored-values.ts";
+import { decodeBase64 } from "../../base64.ts";
 import { attempt } from "./attempt.ts";
 import { ByteReader } from "../../../engine/index.ts";
 
 const NO_TEXT = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
-const BASE64_DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 /** Shorter texts of these characters are usually words, keys or digests. */
 const BASE64 = /^[A-Za-z\d+/]{22,}={0,2}$/;
 
@@ -37,15 +37,6 @@ function readLine(line: string): unknown[] {
   const value = start < 0 ? undefined : attempt((): unknown => JSON.parse(line.slice(start, end)));
   if (value === undefined) return [line];
   return [line.slice(0, start).trim(), value, line.slice(end).trim()].filter((part) => part !== "");
-}
-
-function decodeBase64(text: string): Uint8Array {
-  const digits = Array.from(text.replaceAll("=", ""), (digit) => BASE64_DIGITS.indexOf(digit));
-  return Uint8Array.from({ length: Math.floor((digits.length * 3) / 4) }, (_, at) => {
-    const first = Math.floor((at * 8) / 6);
-    const twelveBits = ((digits[first] ?? 0) << 6) | (digits[first + 1] ?? 0);
-    return twelveBits >> (4 - ((at * 8) % 6));
-  });
 }
 
 const VARINT = 0;

@@ -199,7 +199,7 @@ export function FileChips({ view, files, held }: FileChipsProps) {
   const present = files.filter(({ state }) => state !== "gone");
   if (present.length === 0) return null;
   const noteOf = (path: string): string => {
-    const bytes = held?.get(path)?.unsyncedBytes ?? 0;
+    const bytes = held?.get(path)?.unsynced.reduce((sum, { from, to }) => sum + to - from, 0) ?? 0;
     return bytes === 0 ? "" : ` · ${view.say("inspector-unsynced", { bytes })}`;
   };
   return (

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { causalFuture, causalGraph, CausalOrderError, causalPast } from "../../../explain/facts/causality.ts";
+import { causalFuture, causalGraph, causalPast } from "../../../explain/facts/causality.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 
 const marked = (mask: Uint8Array): number[] => [...mask.keys()].filter((event) => mask[event] === 1);
@@ -62,6 +62,6 @@ describe("a causal graph", () => {
   });
 
   test("refuses a cause that comes after its effect", () => {
-    expect(() => causalGraph(2, (event) => (event === 0 ? [1] : []))).toThrow(CausalOrderError);
+    expect(() => causalGraph(2, (event) => (event === 0 ? [1] : []))).toThrow(RangeError);
   });
 });

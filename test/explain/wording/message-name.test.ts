@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
+import { isRoutineMessage } from "../../../explain/facts/traffic.ts";
 import { messageName, withoutAbout } from "../../../explain/wording/message-name.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
@@ -23,7 +24,7 @@ async function sentBy(id: string, changes: Partial<Topology> = {}) {
   expect(traced.fingerprint).toBe(untraced.fingerprint);
   const sent = trace.records.filter(({ data }) => data.kind === "message-sent");
   for (const { data } of sent) if ("name" in data) expectFieldsToFitName(data);
-  return sent.map((record) => messageName(record));
+  return sent.map((record) => ({ name: messageName(record.data), routine: isRoutineMessage(record) }));
 }
 
 /** A story chooses a message by its fields and shows its name, so the two must agree. */
@@ -72,12 +73,11 @@ describe("the messages of a run", () => {
 });
 
 test("the words of a name are translated, and a protocol's names are not", () => {
-  const inChinese = (fields: object): string =>
-    messageName({ data: { kind: "message-sent", ...fields } }, "zh-CN").name;
+  const inChinese = (fields: object): string => messageName({ kind: "message-sent", ...fields }, "zh-CN");
   expect(inChinese({ name: "vote", outcome: "refused" })).toBe("投票被拒绝");
   expect(inChinese({ name: "AppendEntries 12" })).toBe("AppendEntries 12");
 });
 
 test("a client's transfer of money is not taken for the word that says why a role changed", () => {
-  expect(messageName({ data: { kind: "message-sent", name: "transfer" } }).name).toBe("transfer");
+  expect(messageName({ kind: "message-sent", name: "transfer" })).toBe("transfer");
 });

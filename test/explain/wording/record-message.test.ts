@@ -1,9 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { chinese } from "../../../messages/chinese.ts";
-import { glyphLabel } from "../../../explain/timeline/glyph-label.ts";
-import { render, type Language } from "../../../messages/render.ts";
+import { render } from "../../../messages/render.ts";
 import { messageOf } from "../../../explain/wording/record-message.ts";
-import { traceOf } from "../support/trace-of.ts";
 
 describe("the description of an event", () => {
   test("is a sentence with its details, or else its fields", () => {
@@ -54,18 +52,6 @@ describe("the description of an event", () => {
   test("is translated", () => {
     expect(render(messageOf({ kind: "disk-stalled", disk: "n1" }), "zh-CN")).toBe(chinese["trace-disk-stalled"]);
   });
-});
-
-test("bars are labelled with names and numbers, and faults are translated", () => {
-  const trace = traceOf([
-    ["c1", "client-invoked", { op: "write", key: "k1" }],
-    ["n1", "compaction-started", { inputs: "4,6", outputLevel: 1 }],
-    ["n1", "fault-began", { fault: "pause" }],
-    ["n1", "node-ready", {}],
-  ]);
-  const labels = (language: Language): string[] => trace.map((record) => glyphLabel(record, language));
-  expect(labels("en")).toEqual(["write k1", "4,6 → L1", "pause · n1", ""]);
-  expect(labels("zh-CN")).toEqual(["写 k1", "4,6 → L1", "暂停 · n1", ""]);
 });
 
 test.each([
