@@ -60,7 +60,9 @@ test.each(eventful)("%s under %s: the cell, its story and its pictures agree", S
 
   const trace = new RetainedTrace();
   const report = await runPlan(plan, { drain: new NodeDrain(), trace });
-  const traced = { topology: topologyOf(plan), plan, report, trace };
+  // The facts of a story hold the very events of its recording.
+  const recorded = { records: run.records, causalPast: trace.causalPast.bind(trace) } as RetainedTrace;
+  const traced = { topology: topologyOf(plan), plan, report, trace: recorded };
   await expectTrueTo(story, traced);
   const isShared = run.machines.disks.length > 0;
   const synced = story.steps.findIndex(({ fact }) => fact.kind === "synced-on-shared-disk");
