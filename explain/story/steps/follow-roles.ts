@@ -22,7 +22,11 @@ export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], cl
   const all = fields.filter(({ path, event }) => path === "role" && event <= to);
   const held = all.filter(({ after }) => after !== undefined && after !== "none");
   const formerOf = ({ host, event }: FieldChange) => held.findLast((each) => each.host === host && each.event < event);
-  const changes = held.filter((change) => change.event >= from && formerOf(change) !== undefined);
+  // If two nodes lead at the marked step, it matters how that began, however long ago.
+  const leaders = [...new Map(all.map((each) => [each.host, each])).values()].filter(leads);
+  const isOfRivals = (change: FieldChange): boolean =>
+    leaders.includes(change) && leaders.some((each) => each.event < change.event);
+  const changes = held.filter((each) => (each.event >= from || isOfRivals(each)) && formerOf(each) !== undefined);
   const demotions = changes.filter(
     (change) => !leads(change) && isLeading(formerOf(change)?.after) && steps.some(({ host }) => host === change.host),
   );

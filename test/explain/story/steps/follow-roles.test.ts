@@ -22,3 +22,18 @@ test.each([
   ];
   expect(roleClues({ trace: { records } }, fields, around)).toMatchObject(clues);
 });
+
+test("a takeover before the first step is told if the former leader still leads at the marked one", () => {
+  const records = traceOf([
+    ["old", "host-started", {}],
+    ["new", "host-started", {}],
+    ["new", "epoch-began", { epoch: 2 }],
+    ["old", "log-uploaded", {}],
+  ]);
+  const roles = ["primary", "replica", "primary"];
+  const fields = roles.map((after, event) => ({ event, time: event, host: records[event].host, path: "role", after }));
+  const around = [{ record: records[3], weight: Weight.ESSENTIAL, wrong: true }];
+  expect(roleClues({ trace: { records } }, fields, around)).toMatchObject([
+    { fact: { kind: "role-shared", event: { host: "new" }, other: "old" } },
+  ]);
+});
