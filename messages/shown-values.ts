@@ -17,10 +17,3 @@ export function shownValues({ id, params }: Message): ShownValue[] {
     ...(format === "nested" ? shownValues(nestedIn(params, name)) : []),
   ]);
 }
-
-/**
- * Returns whether two messages have the same id and show the same values. Parameters that are not shown are ignored.
- */
-export function statesTheSame(one: Message, other: Message): boolean {
-  return one.id === other.id && JSON.stringify(shownValues(one)) === JSON.stringify(shownValues(other));
-}

@@ -10,7 +10,6 @@ import { explainMarks, markLifeline, nameLifelines } from "../explain/story/word
 import {
   decisiveStep,
   lacksCause,
-  timeInStory,
   type StepCause,
   type Story,
   type StoryStep,
@@ -21,6 +20,7 @@ import { paintOfSeverity } from "./print-data.ts";
 import { printStatements, statementLines } from "./print-statements.ts";
 import { countLines, fit, wrap, printWrapped, type Terminal } from "./terminal.ts";
 import { printable } from "../messages/printable.ts";
+import { formatTime } from "../messages/format.ts";
 
 /** The numbers of the rows of a sequence that was printed above the story. */
 export interface StoryRows {
@@ -208,4 +208,10 @@ function lanesOf({ hosts }: StoryStep, machines: readonly string[]): string {
       return at === machines.length - 1 ? mark : mark + (at >= first && at < last ? "─" : " ");
     })
     .join("");
+}
+
+/** Formats a time by its distance from the decisive step, where three digits tell the steps apart best: "−38.5 ms". */
+export function timeInStory(steps: readonly StoryStep[], time: number): string {
+  const since = time - (decisiveStep({ steps })?.time ?? 0);
+  return `${since < 0 ? "−" : since > 0 ? "+" : ""}${formatTime(Math.abs(since))}`;
 }

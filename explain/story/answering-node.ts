@@ -70,7 +70,7 @@ export function quoteReplies(run: ToldRun, trail: Trail): Trail {
 }
 
 export function quoteReply(run: ToldRun, clue: Clue): Clue {
-  return { ...clue, fact: clue.fact ?? (clue as any).message ?? answerAt(run, clue.record) }; // TEMPORARY: message
+  return { ...clue, fact: clue.fact ?? answerAt(run, clue.record) };
 }
 
 /** Returns what a client was told, and the reply from which the adapter has made that; undefined without such a reply. */

@@ -10,7 +10,6 @@ import { endsOfFaults } from "../facts/outages.ts";
 import type { ToldRun } from "./told-run.ts";
 import type { Change, EventFact, Fact } from "./fact.ts";
 import type { StoryCause } from "./story.ts";
-export * from "./legacy.ts";
 
 /**
  * The priority of a clue. If a story has more clues than it has room for, it drops those with the lowest weight. Even
@@ -84,7 +83,7 @@ export function eventAt({ host, data }: StoryRecord, hosts: readonly string[] = 
 }
 
 export function factOf(clue: Clue): Fact {
-  return clue.fact ?? (clue as any).message ?? eventAt(clue.record); // TEMPORARY: message
+  return clue.fact ?? eventAt(clue.record);
 }
 
 export function reportedBy({ message }: Pick<Finding, "message">): Fact {
@@ -104,7 +103,6 @@ export function isSameEvent(one: StoryRecord, other: StoryRecord): boolean {
     JSON.stringify([host, Object.entries(data).filter(([name]) => !COUNTERS.has(name))]);
   return one.data.kind === other.data.kind && list(one) === list(other);
 }
-export const readsTheSame = isSameEvent; // TEMPORARY
 
 /** Finds the record in which the client learned an operation's outcome, or else the record of the invocation. */
 export function endOf(run: Pick<ToldRun, "trace">, operation: RecordedOperation): StoryRecord | undefined {

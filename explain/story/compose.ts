@@ -114,9 +114,7 @@ export function rankClues(clues: readonly Clue[]): Clue[] {
   const sorted = clues.toSorted(compareImportance);
   const areEqual = (a: Clue, b: Clue): boolean =>
     a.record.time === b.record.time &&
-    ((a.fact ?? b.fact ?? (a as any).message ?? (b as any).message)
-      ? isSameFact(factOf(a), factOf(b))
-      : isSameEvent(a.record, b.record)); // TEMPORARY: message
+    (a.fact === undefined && b.fact === undefined ? isSameEvent(a.record, b.record) : isSameFact(factOf(a), factOf(b)));
   // The finding about a crash repeats the error of its event.
   const isEcho = ({ record, wrong }: Clue): boolean =>
     wrong !== true && record.data.kind === "host-crashed" && record === sorted[0]?.record;

@@ -4,7 +4,6 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import type { FindingKind, FindingName } from "../../runs/scenario.ts";
 import type { CopyRecord } from "../facts/copy-record.ts";
 import type { SharedEpoch } from "../facts/leaders.ts";
-import { formatTime } from "../../messages/format.ts";
 import type { SettingValue } from "../../topologies/definition/settings.ts";
 import type { Fact, Received, Rerun } from "./fact.ts";
 import type { Interleaving } from "./statements/interleave.ts";
@@ -199,10 +198,4 @@ export function decisiveStep(story: Pick<Story, "steps"> | undefined): StoryStep
 /** Returns the steps that explain the result, without those that only complete the story. */
 export function chosenSteps(story: Pick<Story, "steps"> | undefined): StoryStep[] {
   return story?.steps.filter(({ added }) => added === undefined) ?? [];
-}
-
-/** Formats a time by its distance from the decisive step, where three digits tell the steps apart best: "−38.5 ms". */
-export function timeInStory(steps: readonly StoryStep[], time: number): string {
-  const since = time - (decisiveStep({ steps })?.time ?? 0);
-  return `${since < 0 ? "−" : since > 0 ? "+" : ""}${formatTime(Math.abs(since))}`;
 }

@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { storyMessage } from "../../explain/story/clues.ts";
 import type { Interleaving } from "../../explain/story/statements/interleave.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { say } from "../../messages/render.ts";
@@ -8,16 +7,16 @@ import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { saying } from "../support/saying.ts";
 
-const said = (text: string) => storyMessage("host", { host: text });
+const said = (text: string) => ({ kind: "reported", message: { id: text, params: {} } }) as const;
 
 function createStep(rank: number, text = `rank ${rank}`): StoryStep {
-  return { record: 0, time: 0, hosts: [`client-${rank}`], message: said(text), wrong: rank === 0, rank };
+  return { record: 0, time: 0, hosts: [`client-${rank}`], fact: said(text), wrong: rank === 0, rank };
 }
 
 function print(steps: StoryStep[], options: Parameters<typeof printStory>[2], interleaving?: Interleaving): string {
   const story: Partial<Story> = {
     finding: "lost-write",
-    title: said("title"),
+    title: said("title").message,
     steps,
     why: said("the cause"),
     explained: true,

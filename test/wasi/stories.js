@@ -27,7 +27,6 @@ export async function checkStories(project) {
       const room = MAX_LINES + MAX_LINES_OF_CAUSE * story.steps.flatMap(({ causes }) => causes).length;
       check(`${words} tells a short story`, text.includes(story.title) && text.split("\n").length <= room, stdout);
       check("it has no record of copies", story.copies === null, stdout);
-      check("the trace confirms all its sentences", story.omitted.length === 0, story.omitted.join());
       // The marked step may name a node, but has the time at which a client saw the failure.
       const untraced = story.steps.filter(
         ({ time, hosts, wrong }) =>

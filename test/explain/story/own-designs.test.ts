@@ -5,7 +5,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
 import { render } from "../../../messages/render.ts";
-import { timeInStory, type Story } from "../../../explain/story/story.ts";
+import { type Story } from "../../../explain/story/story.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { word } from "../../../explain/story/words/word.ts";
 import { messageOf } from "../../../explain/wording/record-message.ts";
@@ -14,6 +14,7 @@ import { completeTopology, type Design, type OperationHandler } from "../../../t
 import { OperationExecutor } from "../../../topologies/operations/operation-executor.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { listFacts, planOf, textOf, told } from "./told.ts";
+import { timeInStory } from "../../../terminal/print-story.ts";
 
 type Result = Awaited<ReturnType<OperationHandler>>;
 type Serve = (...settings: Parameters<NonNullable<Design["serve"]>>) => OperationHandler | Promise<OperationHandler>;

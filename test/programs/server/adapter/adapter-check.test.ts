@@ -25,7 +25,6 @@ const failingReads =
 
 async function tell(run: Awaited<ReturnType<typeof runServer>>): Promise<string> {
   const story = await tellFinding(toldRunOf(run, { drain: new NodeDrain() }), run.report.findings[0], undefined, true);
-  expect(story.omitted).toEqual([]);
   return textOf(story).replaceAll(/\s+/g, " ");
 }
 

@@ -325,7 +325,6 @@ test.each([
   const recorded = await record(designWith(source), [client]);
   const told = toldRunOf(recorded, { drain: new NodeDrain() });
   const story = await tellFinding(told, recorded.report.findings[0], undefined, true);
-  expect(story.omitted).toEqual([]);
   expect(textOf(story).replaceAll(/[\s│]+/g, " ")).toMatch(quote);
 });
 

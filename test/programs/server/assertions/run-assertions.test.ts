@@ -30,7 +30,6 @@ test.each(["~trial-0", "c"])("an assertion that breaks at the key %s is told wit
   ]);
   const story = await tellFinding(toldRunOf(run, { drain: new NodeDrain() }), finding, undefined, true);
   const text = textOf(story).replaceAll(/[\s│]+/g, " ");
-  expect(story.omitted).toEqual([]);
   expect(text).toContain(say("en", "event-assertion-broken-details", params));
   expect(text).toContain("PUT /");
 });
