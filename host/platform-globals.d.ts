@@ -5,6 +5,10 @@
 
 declare function queueMicrotask(callback: () => void): void;
 
+/** Decodes Base64 into one character for each byte. `btoa` does the reverse. */
+declare function atob(base64: string): string;
+declare function btoa(bytes: string): string;
+
 declare class TextEncoder {
   /** Encodes as UTF-8. An unpaired surrogate becomes U+FFFD. */
   encode(input?: string): Uint8Array<ArrayBuffer>;

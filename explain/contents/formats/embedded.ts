@@ -1,3 +1,4 @@
+import { strToU8 } from "fflate/browser";
 import { decodedValue } from "../../../host/message-name.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import { nameOfStored } from "../../../topologies/operations/stored-values.ts";
@@ -5,7 +6,6 @@ import { attempt } from "./attempt.ts";
 import { ByteReader } from "../../../engine/index.ts";
 
 const NO_TEXT = /(?![\t\n\r])[\p{Cc}\ufffd]/u;
-const BASE64_DIGITS = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 /** Shorter texts of these characters are usually words, keys or digests. */
 const BASE64 = /^[A-Za-z\d+/]{22,}={0,2}$/;
 
@@ -23,7 +23,7 @@ export function readBytes(bytes: Uint8Array, isCompiled: boolean): unknown {
 
 /** Decodes a text that is JSON, lines with JSON, or Base64. Returns undefined for any other text. */
 export function readText(text: string, isCompiled: boolean): unknown {
-  if (text.length % 4 === 0 && BASE64.test(text)) return readBytes(decodeBase64(text), isCompiled);
+  if (text.length % 4 === 0 && BASE64.test(text)) return readBytes(strToU8(atob(text), true), isCompiled);
   const whole = /^[{[]/.test(text) ? attempt((): unknown => JSON.parse(text)) : undefined;
   if (whole !== undefined || !text.endsWith("\n")) return whole;
   const parts = text.trimEnd().split("\n").flatMap(readLine);
@@ -37,15 +37,6 @@ function readLine(line: string): unknown[] {
   const value = start < 0 ? undefined : attempt((): unknown => JSON.parse(line.slice(start, end)));
   if (value === undefined) return [line];
   return [line.slice(0, start).trim(), value, line.slice(end).trim()].filter((part) => part !== "");
-}
-
-function decodeBase64(text: string): Uint8Array {
-  const digits = Array.from(text.replaceAll("=", ""), (digit) => BASE64_DIGITS.indexOf(digit));
-  return Uint8Array.from({ length: Math.floor((digits.length * 3) / 4) }, (_, at) => {
-    const first = Math.floor((at * 8) / 6);
-    const twelveBits = ((digits[first] ?? 0) << 6) | (digits[first + 1] ?? 0);
-    return twelveBits >> (4 - ((at * 8) % 6));
-  });
 }
 
 const VARINT = 0;
