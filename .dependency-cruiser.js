@@ -75,10 +75,12 @@ const PLATFORMS = [
 const PRODUCT_PACKAGES = [
   "@preact/signals",
   "acorn",
+  "acorn-walk",
   "cjs-module-lexer",
   "d3",
   "fast-check",
   "fflate",
+  "get-east-asian-width",
   "hysnappy",
   "json5",
   "memfs",

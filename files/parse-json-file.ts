@@ -1,6 +1,10 @@
-import { describeFullWidth, findFullWidth } from "../checkers/text/full-width.ts";
+import { isTooDeep, TOO_DEEP } from "../checkers/text/nesting.ts";
 import { text, type Sentence, type Text } from "../terminal/usage-error.ts";
 import { fileError, type FileKind } from "./read-text-file.ts";
+import { findRepeatedKey } from "./repeated-key.ts";
+
+/** Files that people write or edit. */
+const SETTINGS: ReadonlySet<FileKind> = new Set(["case", "suite", "system"]);
 
 interface JsonOptions {
   /** The parser, if the file may be JSON5. The caller passes it, so that the bundles of other callers do not need it. */
@@ -16,13 +20,18 @@ export function parseJsonFile(
   content: string,
   { json5, hints = [] }: JsonOptions = {},
 ): unknown {
+  let value: unknown;
   try {
-    return (json5 ?? JSON).parse(content);
+    value = (json5 ?? JSON).parse(content);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
-    const wide = findFullWidth(content, json5 !== undefined);
-    throw fileError(what, path, wide === undefined ? describeSyntaxError(error) : describeFullWidth(wide), ...hints);
+    throw fileError(what, path, describeSyntaxError(error), ...hints);
   }
+  if (isTooDeep(value)) throw fileError(what, path, TOO_DEEP, ...hints);
+  // In parentheses, JSON and JSON5 are JavaScript. The line break ends a last comment.
+  const repeated = SETTINGS.has(what) ? findRepeatedKey(`(${content}\n)`) : undefined;
+  if (repeated !== undefined) throw fileError(what, path, repeated, ...hints);
+  return value;
 }
 
 /** Only the errors of JSON5 have a line and a column. */

@@ -1,10 +1,7 @@
 import { gunzipSync } from "node:zlib";
 import type { Message } from "../host/text/message.ts";
-import { lineTooDeep, TOO_DEEP } from "../checkers/text/nesting.ts";
 import { refuseOutputAsInput } from "./command-outputs.ts";
 import { decodeText } from "./decode-text.ts";
-import { isGzip, MAX_GZIP_LAYERS, unreadableFormat } from "./file-signature.ts";
-import { refuseRepeatedKey } from "./repeated-key.ts";
 import { MEBIBYTE, MAX_MEBIBYTES, readablePath, readBytes } from "./user-file.ts";
 import { text, UsageError, type Sentence, type Text } from "../terminal/usage-error.ts";
 
@@ -39,9 +36,6 @@ const OWN_FORMATS = {
   measurements: "faultline-measurements",
 } as const satisfies Partial<Record<FileKind, string>>;
 
-/** Files that people write or edit. */
-const SETTINGS: ReadonlySet<FileKind> = new Set(["case", "suite", "system"]);
-
 /** Returns an error that names a user's file. @param hints what to do instead */
 export function fileError(what: FileKind, path: string, reason: Text, ...hints: Sentence[]): UsageError {
   return new UsageError(text("file-error", { what, path }, { reason }), ...hints);
@@ -59,9 +53,9 @@ export function readTextFile(what: FileKind, path: string, ...hints: Sentence[])
     refuseOutputAsInput(path);
     // Consoles save the output of fio and ping in any code page. Only its ASCII is read.
     const decoder = what === "tool-output" ? new TextDecoder() : undefined;
-    const content = decodeText(unpack(readBytes(readablePath(path))), decoder);
-    refuseDeepNesting(what, content);
-    if (SETTINGS.has(what)) refuseRepeatedKey(content);
+    const bytes = readBytes(readablePath(path));
+    const unpacked = isGzip(bytes) ? gunzipSync(bytes, { maxOutputLength: MAX_MEBIBYTES * MEBIBYTE }) : bytes;
+    const content = decodeText(unpacked, decoder);
     const own = ownKind(content);
     if (own !== undefined && own !== what) throw new UsageError(text(`file-is-${own}`));
     return content;
@@ -87,22 +81,7 @@ function ownKind(content: string): keyof typeof OWN_FORMATS | undefined {
   return format === undefined ? undefined : kinds.find((kind) => format.startsWith(OWN_FORMATS[kind]));
 }
 
-function unpack(bytes: Uint8Array, layers = 0): Uint8Array {
-  const problem = unreadableFormat(bytes);
-  if (problem !== undefined) throw new UsageError(problem);
-  if (isGzip(bytes)) {
-    if (layers === MAX_GZIP_LAYERS) throw new UsageError(text("file-damaged"));
-    return unpack(gunzipSync(bytes, { maxOutputLength: MAX_MEBIBYTES * MEBIBYTE }), layers + 1);
-  }
-  return bytes;
-}
-
-/** Looks only at JSON: in CSV, in modules and in the notes that fio prints first, brackets need not match. */
-function refuseDeepNesting(what: FileKind, content: string): void {
-  const json5 = what === "system";
-  const start = json5 ? 0 : content.search(what === "tool-output" ? /^\{/m : /^\s*[[{]/);
-  const within = start === -1 ? undefined : lineTooDeep(content.slice(start), { singleQuotes: json5, comments: json5 });
-  if (within === undefined) return;
-  const line = content.slice(0, start).split("\n").length + within - 1;
-  throw new UsageError(text("file-too-deep", { line }, { reason: TOO_DEEP }));
+/** No text begins with the first byte of gzip, which is a control character. */
+export function isGzip(beginning: Uint8Array): boolean {
+  return beginning[0] === 0x1f;
 }

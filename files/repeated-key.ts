@@ -1,90 +1,47 @@
-import { text, UsageError } from "../terminal/usage-error.ts";
+import { getLineInfo, parse, type Literal, type Options, type Program } from "acorn";
+import { simple } from "acorn-walk";
+import type { Message } from "../host/text/message.ts";
+import { text } from "../terminal/usage-error.ts";
 
-/** A key that one object has twice. Parsers keep the second value and drop the first without a word. */
-interface RepeatedKey {
-  readonly key: string;
-  /** Counted from 1. */
-  readonly firstLine: number;
-  readonly line: number;
-}
-
-/** Space or a comment, a text in quotes, a word, or any other character. */
-const TOKEN =
-  /(\s+|\/\/.*|\/\*[^]*?\*\/)|"[^"\\\n]*(?:\\[^][^"\\\n]*)*"|'[^'\\\n]*(?:\\[^][^'\\\n]*)*'|[\p{ID_Continue}$]+|[^]/uy;
-const REGULAR_EXPRESSION = /\/(?:[^/\\[\n]|\\.|\[(?:[^\]\\\n]|\\.)*\])+\//y;
-/** The text of a template, up to its end or its next expression. */
-const TEMPLATE_TEXT = /(?:[^`\\$]|\\[^]|\$(?!\{))*(`|\$\{)/y;
-/** After a value, a slash divides. Elsewhere it begins a regular expression. */
-const END_OF_VALUE = /(?<!^return)[\p{ID_Continue}$)\]"'`]$/u;
-/**
- * A key is a word or a string. This excludes the ")" in TypeScript's `(a, b,): Type`, which is also between "," and
- * ":".
- */
-const KEY = /^[\p{ID_Continue}$"']/u;
-
-interface Bracket {
-  readonly opening: string;
-  /** The position of each key. */
-  readonly keys: Map<string, number>;
-  /** Reported only at the closing brace, because destructuring, as in `const { a: x, a: y } = b`, may repeat a key. */
-  repeated?: RepeatedKey;
-}
+/** With these, one parse accepts both an ES module and CommonJS. */
+const ANY_MODULE: Options = {
+  ecmaVersion: "latest",
+  allowImportExportEverywhere: true,
+  allowAwaitOutsideFunction: true,
+  allowReturnOutsideFunction: true,
+};
 
 /**
- * Checks JSON, JSON5, or the object literals of a JavaScript module. Errors of syntax are left to the parser.
+ * Finds a key that an object literal of JavaScript has twice. Parsers keep the second value and drop the first without
+ * a word.
  *
- * @throws UsageError that names the key and both lines
+ * @returns a message that names the key and both lines
  */
-export function refuseRepeatedKey(source: string): void {
-  const found = findRepeatedKey(source);
-  if (found !== undefined) throw new UsageError(text("file-repeated-key", { ...found }));
-}
-
-// oxlint-disable-next-line complexity
-function findRepeatedKey(source: string): RepeatedKey | undefined {
-  const open: Bracket[] = [];
-  let [beforeLast, last, lastAt] = ["", "", 0];
-  let closed: RepeatedKey | undefined;
-  for (let at = 0; at < source.length;) {
-    const start = at;
-    const [token = "", blank] = matchAt(TOKEN, source, at) ?? [];
-    at += Math.max(1, token.length);
-    if (blank !== undefined) continue;
-    if (closed !== undefined && token !== "=" && token !== "of") return closed;
-    closed = undefined;
-    const inner = open.at(-1);
-    if (token === "`" || (token === "}" && inner?.opening === "${")) {
-      if (token === "}") open.pop();
-      const [part = "", end] = matchAt(TEMPLATE_TEXT, source, at) ?? [];
-      at += part.length;
-      if (end === "${") open.push({ opening: end, keys: new Map() });
-    } else if (token === "/" && !END_OF_VALUE.test(last)) {
-      at = start + (matchAt(REGULAR_EXPRESSION, source, start)?.[0].length ?? 1);
-    } else if (token === "{" || token === "[" || token === "(") {
-      open.push({ opening: token, keys: new Map() });
-    } else if (token === "}" || token === "]" || token === ")") {
-      closed = open.pop()?.repeated;
-    } else if (
-      token === ":" &&
-      inner?.opening === "{" &&
-      (beforeLast === "{" || beforeLast === ",") &&
-      KEY.test(last)
-    ) {
-      const key = last.replace(/^(["'])(.*)\1$/, "$2");
-      const first = inner.keys.get(key);
-      if (first === undefined) inner.keys.set(key, lastAt);
-      else inner.repeated ??= { key, firstLine: lineAt(source, first), line: lineAt(source, lastAt) };
-    }
-    [beforeLast, last, lastAt] = [last, token, start];
+export function findRepeatedKey(source: string): Message | undefined {
+  let program: Program;
+  try {
+    program = parse(source, ANY_MODULE);
+  } catch {
+    // V8 decides what is valid, and may know newer syntax.
+    return undefined;
   }
-  return closed;
-}
-
-function matchAt(pattern: RegExp, source: string, at: number): RegExpExecArray | null {
-  pattern.lastIndex = at;
-  return pattern.exec(source);
-}
-
-function lineAt(source: string, position: number): number {
-  return source.slice(0, position).split("\n").length;
+  let found: Message | undefined;
+  simple(program, {
+    ObjectExpression({ properties }) {
+      const starts = new Map<string, number>();
+      for (const property of properties) {
+        if (property.type !== "Property" || property.computed || property.kind !== "init") continue;
+        const key = property.key.type === "Identifier" ? property.key.name : String((property.key as Literal).value);
+        const first = starts.get(key);
+        starts.set(key, property.start);
+        if (first === undefined) continue;
+        found ??= text("file-repeated-key", {
+          key,
+          firstLine: getLineInfo(source, first).line,
+          line: getLineInfo(source, property.start).line,
+        });
+      }
+    },
+  });
+  return found;
 }

@@ -8,7 +8,7 @@ import { typeScriptModule } from "../files/worker-program.ts";
 import { refuseOutputAsInput } from "../files/command-outputs.ts";
 import { decodeText } from "../files/decode-text.ts";
 import { isFile } from "../files/real-files.ts";
-import { refuseRepeatedKey } from "../files/repeated-key.ts";
+import { findRepeatedKey } from "../files/repeated-key.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
 interface Resolved {
@@ -146,7 +146,10 @@ function checkFiles(module: string): void {
 /** Imports a scenario, a design or a suite. @throws UsageError for a repeated key, and what the module throws */
 export async function importSettings(path: string): Promise<Record<string, unknown>> {
   const module = await importModule(path);
-  refuseRepeatedKey(readFileSync(path, "utf8"));
+  const source = readFileSync(path, "utf8");
+  const script = /\.[cm]?ts$/.test(path) ? (await import("./typescript.ts")).stripTypes(source) : source;
+  const repeated = findRepeatedKey(script);
+  if (repeated !== undefined) throw new UsageError(repeated);
   return module;
 }
 

@@ -12,7 +12,6 @@ import { OperationTraceError, readOperationTrace } from "../scenarios/traces/ope
 import type { OperationTrace } from "../scenarios/traces/trace-table.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import { contentHash } from "../files/content-hash.ts";
-import { describeFullWidth, findFullWidth } from "../checkers/text/full-width.ts";
 import { fileError, readTextFile } from "../files/read-text-file.ts";
 import { importSettings } from "./import-module.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
@@ -110,8 +109,7 @@ function readTrace(word: string, settings: TraceScenarioOptions): OperationTrace
     return readOperationTrace(content, settings);
   } catch (error) {
     if (!(error instanceof OperationTraceError)) throw error;
-    const wide = findFullWidth(content);
-    throw fileError("trace", word, wide === undefined ? error.said : describeFullWidth(wide), text("trace-example"));
+    throw fileError("trace", word, error.said, text("trace-example"));
   }
 }
 

@@ -1,3 +1,5 @@
+import { WriteStream } from "node:tty";
+import { eastAsianWidth } from "get-east-asian-width";
 import type { Message } from "../host/text/message.ts";
 import type { MessageId } from "../messages/english.ts";
 import { render, type Language } from "../messages/render.ts";
@@ -113,10 +115,8 @@ function printableParams(params: Message["params"]): Message["params"] {
 
 /** Creates a terminal for a stream. NO_COLOR and FORCE_COLOR override whether it uses colours. */
 export function terminal(stream: NodeJS.WriteStream, language: Language): Terminal {
-  const { NO_COLOR: no, FORCE_COLOR: force } = process.env;
-  const forced = force !== undefined && !["", "0", "false"].includes(force);
-  const refused = (no !== undefined && no !== "") || force === "0" || force === "false";
-  const colours = forced || (!refused && stream.isTTY && process.env["TERM"] !== "dumb");
+  // A pipe has no method hasColors(), although FORCE_COLOR applies to it.
+  const colours = (stream.isTTY || Boolean(process.env["FORCE_COLOR"])) && WriteStream.prototype.hasColors();
   const interactive = stream.isTTY && process.env["CI"] === undefined && process.env["TERM"] !== "dumb";
   return createTerminal(
     (text) => stream.write(text),
@@ -217,18 +217,7 @@ export function displayWidth(text: string): number {
   let width = 0;
   for (const character of withoutPaint(text)) {
     const code = character.codePointAt(0) ?? 0;
-    if (code >= 0x300 && /\p{Mn}|\p{Me}|\p{Cf}/u.test(character)) continue;
-    const wide =
-      (code >= 0x1100 && code <= 0x115f) ||
-      (code >= 0x2e80 && code <= 0xa4cf) ||
-      (code >= 0xac00 && code <= 0xd7a3) ||
-      (code >= 0xf900 && code <= 0xfaff) ||
-      (code >= 0xfe30 && code <= 0xfe6f) ||
-      (code >= 0xff00 && code <= 0xff60) ||
-      (code >= 0xffe0 && code <= 0xffe6) ||
-      (code >= 0x20000 && code <= 0x3fffd) ||
-      (code >= 0x2000 && /\p{Emoji_Presentation}/u.test(character));
-    width += wide ? 2 : 1;
+    if (code < 0x300 || !/\p{Mn}|\p{Me}|\p{Cf}/u.test(character)) width += eastAsianWidth(code);
   }
   return width;
 }

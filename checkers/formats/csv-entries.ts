@@ -44,7 +44,7 @@ const LAST_FIELDS = 1_000;
 export function csvHeader(line: string, columns: ColumnNames = {}): Header | undefined {
   for (const separator of SEPARATORS) {
     if (!line.includes(separator)) continue;
-    const header = line.replace(/^\ufeff?#?/, "").trimEnd();
+    const header = line.replace(/^#/, "").trimEnd();
     const fields = csvFields(header, separator);
     if (typeof fields === "string") continue;
     const names = fields.map((name) => usualName(name.trim(), columns));

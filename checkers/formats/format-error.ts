@@ -1,5 +1,4 @@
 import { inEnglish, type Translatable } from "../../host/text/translatable.ts";
-import { describeCharacter, findFullWidth } from "../text/full-width.ts";
 
 /** Thrown if text is in no known format, or describes a history that clients cannot have produced. */
 export class HistoryFormatError extends Error {
@@ -17,17 +16,6 @@ export class HistoryFormatError extends Error {
     this.reason = inEnglish(reason);
     this.said = reason;
   }
-}
-
-/**
- * Call it for JSON that could not be read. The message has no column, because `text` may begin inside a line.
- *
- * @param line the line on which `text` begins
- * @throws HistoryFormatError if the text has a full-width character outside its strings
- */
-export function refuseFullWidth(text: string, line: number): void {
-  const wide = findFullWidth(text);
-  if (wide !== undefined) throw new HistoryFormatError(line + wide.line - 1, describeCharacter(wide));
 }
 
 const EXCERPT_LENGTH = 40;

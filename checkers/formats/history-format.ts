@@ -80,7 +80,7 @@ export function skipBlank(text: string, from: number): number {
       const end = text.indexOf("\n", at);
       if (end === -1) return text.length;
       at = end;
-    } else if (!/[\s,\ufeff]/.test(character)) break;
+    } else if (!/[\s,]/.test(character)) break;
   }
   return at;
 }

@@ -9,7 +9,7 @@ import { ElementSplitter } from "./syntax/element-splitter.ts";
 import { withoutVariants } from "./enum-variants.ts";
 import { EtcdOperations } from "./etcd-operations.ts";
 import { withExactIntegers } from "../text/exact-json.ts";
-import { excerpt, HistoryFormatError, refuseFullWidth } from "./format-error.ts";
+import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { detectFormat, LOG_SEARCH, logFormatOf, skipBlank, type HistoryFormat } from "./history-format.ts";
 import { isLoggerLine, readLogLine, readLogMap } from "./jepsen-log.ts";
 import { refuseCompletion } from "./left-out.ts";
@@ -101,7 +101,8 @@ export class HistoryReader {
   /** Adds a chunk of text. @throws HistoryFormatError if the text so far cannot be the start of a history */
   push(text: string): void {
     if (this.parts === undefined) {
-      this.beginning += text;
+      // A program that reads a file with Node's "utf8" keeps its byte order mark.
+      this.beginning += this.beginning === "" ? text.replace(/^\ufeff/, "") : text;
       this.start(false);
     } else this.parts.push(this.endsWithReturns ? text.replaceAll("\r", "\n") : text);
   }
@@ -124,9 +125,9 @@ export class HistoryReader {
 
   /** Takes a part of JSON. @returns false if the text is not JSON */
   private takeJson(text: string, line: number): boolean {
-    requireShallow(text, line);
     let data = this.parseJson(text);
     if (data === undefined) return false;
+    requireShallow(data, line);
     requireDistinctKeys(text, data, line);
     if (!this.longIntegers && historyWithin(data) !== undefined) {
       // The text holds many entries. Parse it exactly now, because a retry after an inexact number would add some
@@ -215,7 +216,6 @@ export class HistoryReader {
     } catch (error) {
       // A log may begin with any number of set-up lines, so keep searching unless the data is binary.
       const mayBeLog = !whole && this.beginning.length >= LOG_SEARCH && !this.beginning.includes("\0");
-      if (!mayBeLog) refuseFullWidth(this.beginning, 1);
       if (!(error instanceof HistoryFormatError) || !mayBeLog) throw error;
       this.postponed = error;
       return undefined;
@@ -267,9 +267,7 @@ export class HistoryReader {
 
   private partsOf(format: HistoryFormat): TextParts {
     const requireJson = (text: string, line: number): void => {
-      if (this.takeJson(text, line)) return;
-      refuseFullWidth(text, line);
-      throw new HistoryFormatError(line, msg`not JSON: ${excerpt(text)}`);
+      if (!this.takeJson(text, line)) throw new HistoryFormatError(line, msg`not JSON: ${excerpt(text)}`);
     };
     // If a log writes its operations as maps, its lines with name=value fields are not read as operations.
     const hasMaps =

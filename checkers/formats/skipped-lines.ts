@@ -107,8 +107,8 @@ function mapIn(text: string, line: number): Fields | undefined {
   const found = readLogMap(text);
   if (found === undefined) return undefined;
   try {
-    requireShallow(found.text, line);
     const data = found.syntax === "json" ? pythonLiteral(found.text) : parseLeadingEdn(found.text, line).value;
+    requireShallow(data, line);
     return isMap(data) ? data : undefined;
   } catch (error) {
     if (error instanceof HistoryFormatError) return undefined;

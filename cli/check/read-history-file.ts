@@ -1,11 +1,11 @@
+import { once } from "node:events";
 import { createReadStream } from "node:fs";
-import { Readable } from "node:stream";
+import { pipeline, type Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { HistoryReader, type ParsedHistory, type ReadOptions } from "../../checkers/formats/history-reader.ts";
 import { OperationTable } from "../../checkers/formats/operation-table.ts";
 import { createDecoder, decodeText } from "../../files/decode-text.ts";
-import { isGzip, MAX_GZIP_LAYERS, SIGNATURE_BYTES, unreadableFormat } from "../../files/file-signature.ts";
-import { readError } from "../../files/read-text-file.ts";
+import { isGzip, readError } from "../../files/read-text-file.ts";
 import { MEBIBYTE, requireSize } from "../../files/user-file.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 
@@ -29,17 +29,18 @@ export async function readHistoryFile(
 ): Promise<ParsedHistory> {
   const reader = new HistoryReader({ keyed, skip, nilUnknown, columns }, () => new OperationTable());
   const decoder = createDecoder();
+  const refusal = text("history-not-utf-8", {}, { reason: text("file-not-utf-8") });
   let source: Readable | undefined;
   let size = 0;
   try {
     requireSize(file, MAX_HISTORY_MEBIBYTES);
     source = file === "-" ? process.stdin : createReadStream(file, { highWaterMark: PIECE_BYTES });
-    for await (const bytes of readable(source)) {
+    for await (const bytes of await unpacked(source)) {
       size += bytes.length;
       if (size > MAX_HISTORY_MEBIBYTES * MEBIBYTE) {
         throw new UsageError(text("file-too-large", { most: MAX_HISTORY_MEBIBYTES }));
       }
-      reader.push(decodeText(bytes, decoder, { stream: true }));
+      reader.push(decodeText(bytes, decoder, { stream: true, refusal }));
       onProgress(reader.size);
     }
   } catch (error) {
@@ -48,32 +49,16 @@ export async function readHistoryFile(
   } finally {
     source?.destroy();
   }
-  reader.push(decodeText(new Uint8Array(), decoder));
+  reader.push(decodeText(new Uint8Array(), decoder, { refusal }));
   return reader.end();
 }
 
 /** Returns the decompressed content of a file in pieces. */
-async function* readable(source: AsyncIterable<Uint8Array>, layers = 0): AsyncGenerator<Uint8Array> {
-  const pieces = source[Symbol.asyncIterator]();
-  let beginning = Buffer.alloc(0);
-  let next = await pieces.next();
-  for (; next.done !== true && beginning.length < SIGNATURE_BYTES; next = await pieces.next()) {
-    beginning = Buffer.concat([beginning, next.value]);
-  }
-  const problem = unreadableFormat(beginning);
-  if (problem !== undefined) throw new UsageError(problem);
-  const all = async function* (): AsyncGenerator<Uint8Array> {
-    yield beginning;
-    for (; next.done !== true; next = await pieces.next()) yield next.value;
-  };
-  if (!isGzip(beginning)) yield* all();
-  else if (layers < MAX_GZIP_LAYERS) yield* readable(gunzip(all()), layers + 1);
-  else throw new UsageError(text("file-damaged"));
-}
-
-async function* gunzip(pieces: AsyncGenerator<Uint8Array>): AsyncGenerator<Uint8Array> {
-  const unzip = createGunzip({ chunkSize: PIECE_BYTES });
-  const compressed = Readable.from(pieces);
-  compressed.on("error", (error) => unzip.destroy(error));
-  for await (const bytes of compressed.pipe(unzip)) yield bytes as Uint8Array;
+async function unpacked(source: Readable): Promise<AsyncIterable<Uint8Array>> {
+  await once(source, "readable");
+  const beginning = source.read() as Uint8Array | null;
+  if (beginning === null) return source;
+  source.unshift(beginning);
+  // Whoever reads the last stream of a pipeline gets the errors of all.
+  return isGzip(beginning) ? pipeline(source, createGunzip({ chunkSize: PIECE_BYTES }), () => undefined) : source;
 }

@@ -3,7 +3,7 @@ import { consistencyNames, models, type CheckOptions, type HistoryModel } from "
 import { parseEdn } from "../../checkers/formats/syntax/edn.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
-import { lineTooDeep, TOO_DEEP } from "../../checkers/text/nesting.ts";
+import { isTooDeep, TOO_DEEP } from "../../checkers/text/nesting.ts";
 import { WEAKER_SUBSTITUTES } from "../../checkers/transactions/consistency-model.ts";
 import { modelSummary } from "../../messages/catalogue.ts";
 import { oneOf, wholeNumber } from "../../terminal/arguments.ts";
@@ -197,11 +197,13 @@ function defaultMemory(): number {
 }
 
 function initialValue(given: string): HistoryValue {
-  if (lineTooDeep(given) !== undefined) throw new UsageError(text("error-init-deep", {}, { reason: TOO_DEEP }));
   try {
-    return JSON.parse(given) as HistoryValue;
-  } catch {
+    const value = JSON.parse(given) as HistoryValue;
+    if (isTooDeep(value)) throw new UsageError(text("error-init-deep", {}, { reason: TOO_DEEP }));
+    return value;
+  } catch (error) {
     // Not JSON, so try EDN, which allows more: nil, plain names, and lists without commas.
+    if (!(error instanceof SyntaxError)) throw error;
   }
   try {
     const value = parseEdn(given);

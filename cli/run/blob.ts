@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, statSync } from "node:fs";
 import * as v from "valibot";
+import { isTooDeep } from "../../checkers/text/nesting.ts";
 import type { NamedReport } from "../../report/merge-reports.ts";
 import { readSuiteReport, ReportFormatError, type SuiteReport } from "../../report/suite-report.ts";
 import { writeOutput } from "../../files/output-file.ts";
@@ -45,7 +46,7 @@ export function readBlob(path: string): Blob {
     throw foreign(path, text(written.startsWith(BLOB_START) ? "blob-cut" : "blob-foreign"));
   }
   const parsed = v.safeParse(blobSchema, content);
-  if (!parsed.success) throw foreign(path, text("blob-foreign"));
+  if (!parsed.success || isTooDeep(content)) throw foreign(path, text("blob-foreign"));
   const { sum, report, page } = parsed.output;
   if (sum !== sumOf(report, page)) throw foreign(path, text("blob-changed"));
   try {

@@ -1,6 +1,7 @@
 import { existsSync, rmSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { checkOutput, OutputError, writeOutput } from "../../files/output-file.ts";
+import { isTooDeep } from "../../checkers/text/nesting.ts";
 import { fileError, readTextFile } from "../../files/read-text-file.ts";
 import { FileSystemError } from "../../host/file-system-error.ts";
 import { Lifetime } from "../../host/nodejs/lifetime.ts";
@@ -58,7 +59,8 @@ export abstract class ProgressFile {
     if (!existsSync(this.path)) return undefined;
     const written = readTextFile("run", this.path);
     try {
-      return JSON.parse(written);
+      const saved: unknown = JSON.parse(written);
+      return isTooDeep(saved) ? null : saved;
     } catch {
       return null;
     }

@@ -1,4 +1,3 @@
-import { findFullWidth, type FullWidthMistake } from "../../checkers/text/full-width.ts";
 import { formatCommand } from "../../explain/replay-command.ts";
 import { parseCase } from "../../runs/plans/case.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
@@ -17,14 +16,11 @@ export class FileRefusedError extends Error {
   override readonly name = "FileRefusedError";
   readonly reason: "unreadable" | "too-large" | "module" | "report" | "no-json" | "no-case" | "no-topology" | "no-plan";
   readonly detail: string;
-  /** The character because of which the file is not JSON, if it is a full-width one. */
-  readonly fullWidth: FullWidthMistake | undefined;
 
-  constructor(reason: FileRefusedError["reason"], detail: string, fullWidth?: FullWidthMistake) {
+  constructor(reason: FileRefusedError["reason"], detail: string) {
     super(`${reason}: ${detail}`);
     this.reason = reason;
     this.detail = detail;
-    this.fullWidth = fullWidth;
   }
 }
 
@@ -51,7 +47,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new FileRefusedError("no-json", error instanceof Error ? error.message : String(error), findFullWidth(text));
+    throw new FileRefusedError("no-json", error instanceof Error ? error.message : String(error));
   }
 }
 

@@ -194,9 +194,7 @@ function Files({ onRefusal }: { readonly onRefusal: () => void }) {
       {error !== undefined && (
         <p role="alert" class="refusal">
           <b>{page.say("refused-title", { file: refused.value?.file ?? "" })}</b>{" "}
-          {error.fullWidth === undefined
-            ? page.say(`refused-${error.reason}`, { detail: error.detail })
-            : page.say("refused-full-width", { ...error.fullWidth })}
+          {page.say(`refused-${error.reason}`, { detail: error.detail })}
           {error.reason !== "too-large" && <span class="refusal-detail mono">{error.detail}</span>}
         </p>
       )}

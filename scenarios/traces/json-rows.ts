@@ -1,7 +1,6 @@
 import { indexOfColumn, splitUnit, type OperationTraceOptions, type TraceColumn } from "./columns.ts";
 import { OperationTraceError, type TraceRow, type TraceRows } from "./trace-row.ts";
 import { withExactIntegers } from "../../checkers/text/exact-json.ts";
-import { lineTooDeep, TOO_DEEP } from "../../checkers/text/nesting.ts";
 import { msg } from "../../host/text/translatable.ts";
 
 /** Longer than any line with a valid key. */
@@ -92,8 +91,6 @@ function objectOf(line: number, given: string): JsonObject {
   const text = given.includes("NaN")
     ? given.replaceAll(TEXT_OR_NAN, (part) => (part === "NaN" ? "null" : part))
     : given;
-  const deep = lineTooDeep(text);
-  if (deep !== undefined) throw new OperationTraceError(line + deep - 1, TOO_DEEP);
   let value: unknown;
   try {
     value = JSON.parse(withExactIntegers(text));

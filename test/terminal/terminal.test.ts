@@ -54,6 +54,21 @@ test("the terminal gets our colours, but not those in users' text", () => {
   expect(written).toEqual(["\u001b[31mbad\u001b[39m \\u001b[32mgood\n"]);
 });
 
+test.each([
+  [true, {}, true],
+  [true, { NO_COLOR: "1" }, false],
+  [true, { FORCE_COLOR: "0" }, false],
+  [true, { TERM: "dumb" }, false],
+  [false, {}, false],
+  [false, { FORCE_COLOR: "1" }, true],
+])("with a terminal: %s, and the variables %o, there are colours: %s", (isTTY, variables, colours) => {
+  const usual = { TERM: "xterm", CI: undefined, NO_COLOR: undefined, FORCE_COLOR: undefined };
+  for (const [name, value] of Object.entries({ ...usual, ...variables })) vi.stubEnv(name, value);
+  const out = terminal({ isTTY } as NodeJS.WriteStream, "en");
+  vi.unstubAllEnvs();
+  expect(out.colours).toBe(colours);
+});
+
 test("one word in a finished text can have a different colour", () => {
   const out = textTerminal("en", true);
   const text = out.say("replay-verdict", { verdict: "holds", fingerprint: "c6bb" });

@@ -58,8 +58,8 @@ export function cellValue(text: string, line: number, depth = 0): unknown {
 /** Returns undefined if a text is no list, no map and not in quotes. */
 function structured(text: string, line: number): unknown {
   if (!/^(?:[[{("']|#\{)/.test(text)) return undefined;
-  requireShallow(text, line);
   const value = pythonLiteral(withExactIntegers(text));
+  requireShallow(value, line);
   if (value !== undefined) return value;
   try {
     // Lists without commas, as in Clojure, and as Go prints them.

@@ -26,7 +26,6 @@ const CLOSE_SQUARE = 0x5d;
 const UNDERSCORE = 0x5f;
 const OPEN_CURLY = 0x7b;
 const CLOSE_CURLY = 0x7d;
-const BYTE_ORDER_MARK = 0xfeff;
 
 const CHARACTER_NAMES: ReadonlyMap<string, string> = new Map([
   ["newline", "\n"],
@@ -133,7 +132,7 @@ class EdnReader {
   private skip(): void {
     for (;;) {
       const code = this.text.charCodeAt(this.at);
-      if (code <= SPACE || code === COMMA || code === BYTE_ORDER_MARK) this.at++;
+      if (code <= SPACE || code === COMMA) this.at++;
       else if (code === SEMICOLON) {
         const end = this.text.indexOf("\n", this.at);
         this.at = end === -1 ? this.text.length : end + 1;
@@ -407,7 +406,7 @@ class EdnReader {
 }
 
 function endsToken(code: number): boolean {
-  if (code > CLOSE_SQUARE) return code === OPEN_CURLY || code === CLOSE_CURLY || code === BYTE_ORDER_MARK;
+  if (code > CLOSE_SQUARE) return code === OPEN_CURLY || code === CLOSE_CURLY;
   return (
     code <= SPACE ||
     code === COMMA ||

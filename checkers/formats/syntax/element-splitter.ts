@@ -1,4 +1,4 @@
-import { excerpt, HistoryFormatError, refuseFullWidth } from "../format-error.ts";
+import { excerpt, HistoryFormatError } from "../format-error.ts";
 import { MAX_PART_LENGTH, type TakePart, type TextParts } from "./text-parts.ts";
 import { msg } from "../../../host/text/translatable.ts";
 
@@ -93,7 +93,7 @@ export class ElementSplitter implements TextParts {
         }
         continue;
       }
-      if (code <= 0x20 || code === COMMA || code === 0xfeff) continue;
+      if (code <= 0x20 || code === COMMA) continue;
       if (code === SEMICOLON && this.edn) {
         this.within = "comment";
         continue;
@@ -142,7 +142,6 @@ export class ElementSplitter implements TextParts {
   end(): void {
     if (this.inPart) {
       if (this.depth > 0 || this.within === "string") {
-        if (!this.edn) refuseFullWidth(this.carried, this.partLine);
         throw new HistoryFormatError(
           this.partLine,
           msg`the file ends inside this value: ${excerpt(this.carried)}; if the recording was cut off, remove it`,

@@ -1,12 +1,11 @@
 import type { HistoryValue } from "../../history.ts";
 import { HistoryFormatError } from "../format-error.ts";
-import { lineTooDeep, MAX_DEPTH, TOO_DEEP } from "../../text/nesting.ts";
+import { isTooDeep, MAX_DEPTH, TOO_DEEP } from "../../text/nesting.ts";
 import { msg } from "../../../host/text/translatable.ts";
 
-/** @throws HistoryFormatError if JSON, or data as a program prints it, is nested too deeply to be parsed */
-export function requireShallow(text: string, line: number): void {
-  const within = lineTooDeep(text, { singleQuotes: true });
-  if (within !== undefined) throw new HistoryFormatError(line + within - 1, TOO_DEEP);
+/** @throws HistoryFormatError if parsed JSON is nested too deeply to be traversed */
+export function requireShallow(value: unknown, line: number): void {
+  if (isTooDeep(value)) throw new HistoryFormatError(line, TOO_DEEP);
 }
 
 /** Thrown if a number has lost digits. The reader of JSON then reads the text again, and keeps all of them. */

@@ -1,12 +1,14 @@
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import JSON5 from "json5";
 import { afterAll, expect, test } from "vitest";
 import { readHistoryFile } from "../../../cli/check/read-history-file.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
-import { readTextFile, type FileKind } from "../../../files/read-text-file.ts";
-import { parseOperationTrace } from "../../../scenarios/traces/operation-trace.ts";
+import { readBlob } from "../../../cli/run/blob.ts";
+import { parseJsonFile } from "../../../files/parse-json-file.ts";
+import { readTextFile } from "../../../files/read-text-file.ts";
+import { OperationTraceError, parseOperationTrace } from "../../../scenarios/traces/operation-trace.ts";
 import { saying } from "../../support/saying.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-limits-"));
@@ -22,24 +24,21 @@ const history = (path: string) => readHistoryFile(path, {}, () => undefined);
 const nested = (depth: number, open = "[", close = "]"): string => `${open.repeat(depth)}1${close.repeat(depth)}`;
 const DEEP = "nested more than 100 levels deep";
 
-test.each<FileKind>(["trace", "case", "report", "blob", "run", "measurements", "system", "tool-output"])(
-  "a file of the kind %s may have 100 levels, and no more",
-  (kind) => {
-    const text = (depth: number): string => `\n{"a": "[[\\"[",\n"b": ${nested(depth - 1)}}`;
-    expect(readTextFile(kind, save(text(100)))).toBe(text(100));
-    expect(() => readTextFile(kind, save(text(101)))).toThrow(saying("file-too-deep", { line: 3, reason: DEEP }));
-  },
-);
+test.each([
+  ["JSON", JSON],
+  ["JSON5", JSON5],
+])("a file of %s may have 100 levels, and no more", (_, json5) => {
+  const parse = (depth: number): unknown =>
+    parseJsonFile("case", "file", `{"a": "${"[".repeat(200)}", "b": ${nested(depth - 1)}}`, { json5 });
+  expect(parse(100)).toHaveProperty("b");
+  for (const depth of [101, 20_000]) expect(() => parse(depth)).toThrow(DEEP);
+});
 
-test("brackets in comments, texts and CSV are no nesting, and hide none", () => {
-  const open = "{".repeat(200);
-  const system = `// it's ${open}\n/* " ${open} */ { a: '${open}"' }`;
-  expect(readTextFile("system", save(system))).toBe(system);
-  expect(() => readTextFile("system", save(`${system} ${nested(101)}`))).toThrow(
-    saying("file-too-deep", { line: 2, reason: DEEP }),
-  );
-  expect(parseOperationTrace(readTextFile("trace", save(`time,op,key\n0,get,${open}\n`)))).toHaveLength(1);
-  expect(() => parseOperationTrace(`{"time":0,"op":"get","key":${nested(20_000)}}`)).toThrow(DEEP);
+test("deep nesting in a trace or a blob is refused, and brackets in CSV are no nesting", () => {
+  expect(parseOperationTrace(readTextFile("trace", save(`time,op,key\n0,get,${"{".repeat(200)}\n`)))).toHaveLength(1);
+  expect(() => parseOperationTrace(`{"time":0,"op":"get","key":${nested(20_000)}}`)).toThrow(OperationTraceError);
+  const blob = `{"format":"faultline-blob","sum":"","report":${nested(20_000)}}`;
+  expect(() => readBlob(save(blob))).toThrow(saying("blob-foreign"));
 });
 
 test.each([
@@ -72,11 +71,4 @@ test("a system file with countless mistakes lists the first ones", () => {
       hints: expect.toSatisfy((hints: unknown[]) => hints.length <= 51) as unknown,
     }),
   );
-});
-
-test("a file may be compressed twice, but not again and again", async () => {
-  const packed = (times: number): Uint8Array => (times === 0 ? Buffer.from("[]") : gzipSync(packed(times - 1)));
-  expect(readTextFile("case", save(packed(2)))).toBe("[]");
-  expect(() => readTextFile("case", save(packed(9)))).toThrow(saying("file-damaged"));
-  await expect(history(save(packed(9)))).rejects.toThrow(saying("file-damaged"));
 });

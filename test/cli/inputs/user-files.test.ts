@@ -107,16 +107,20 @@ test("a character of a history may lie in two pieces of the file", async () => {
 });
 
 test.each([
-  ["zip", "PK\x03\x04rest", saying("file-archive", { format: "zip" })],
-  ["xz", "\xfd7zXZ\x00rest", saying("file-compressed", { format: "xz", command: "xz -dc" })],
-  ["zstd", "\x28\xb5\x2f\xfdrest", saying("file-compressed", { format: "zstd" })],
-  ["Jepsen's test file", "JEPSEN\0\0\0\x01", saying("file-jepsen")],
-  ["tar", `${"h".repeat(257)}ustar\x0000`, saying("file-archive", { format: "tar" })],
+  ["zip", "PK\x03\x04\x14\0rest", saying("file-not-utf-8")],
+  ["xz", "\xfd7zXZ\x00rest", saying("file-not-utf-8")],
+  ["zstd", "\x28\xb5\x2f\xfdrest", saying("file-not-utf-8")],
+  ["tar", `${"h".repeat(257)}ustar\x0000`, saying("file-not-utf-8")],
+  ["gzip within gzip", gzipSync(gzipSync("[]")).toString("latin1"), saying("file-not-utf-8")],
   ["a damaged gzip file", "\x1f\x8b\x08rest", saying("file-damaged")],
 ])("%s is refused with advice on what to provide instead", async (name, content, remedy) => {
   const path = save(name, Buffer.from(content, "latin1"));
   expect(await problemOf(path)).toMatch(remedy);
   expect(() => readTextFile("report", path)).toThrow(remedy);
+});
+
+test("whoever checks Jepsen's binary file is told which one to give", async () => {
+  expect(await problemOf(save("test.jepsen", "JEPSEN\0\0\0\x01"))).toContain("history.edn");
 });
 
 test("an error about a file is in the user's language", () => {

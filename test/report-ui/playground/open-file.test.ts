@@ -99,7 +99,6 @@ describe("a file that the reader opens", () => {
   });
 });
 
-test("a case with a full-width colon is refused with that character and its place", () => {
-  const fullWidth = { line: 2, column: 9, character: "：", code: "U+FF1A", replacement: ":" };
-  expect(() => openFile("x.json", `{\n"schema"：1 }`)).toThrow(expect.objectContaining({ fullWidth }));
+test("a case with a full-width colon is no JSON", () => {
+  expect(() => openFile("x.json", `{\n"schema"：1 }`)).toThrow(expect.objectContaining({ reason: "no-json" }));
 });
