@@ -18,7 +18,7 @@ import { say, type Language } from "../messages/render.ts";
 /** Only `safe` has a tick, and only it may be green. */
 export const DATA_MARKS: Readonly<Record<DataState, string>> = { safe: "✔", allowed: "~", broken: "✘", untested: "?" };
 
-/** Returns the state to show. Older reports did not record a state, and count as untested. */
+/** Returns the state to show. An entry without runs has none, and counts as untested. */
 export function stateOf(data: CountedData | undefined): DataState {
   return data?.state ?? "untested";
 }
@@ -30,18 +30,19 @@ export function nameHarm({ harm, all }: JudgedHarm): Harm | "lost-all" {
 
 /** Returns the id of two or three words for a cell, such as "safe" or "loses writes". */
 export function dataLabel(data: CountedData | undefined): MessageId {
-  if (data === undefined) return "data-unknown";
+  if (data === undefined) return "results-not-run";
   const main = mainHarm(data);
   if (main !== undefined) return `harm-${nameHarm(main)}`;
-  return data.state === "safe" ? "data-safe" : data.state === "broken" ? "data-broken" : "data-untested";
+  if (data.state === "safe" || data.state === "broken") return `data-${data.state}`;
+  return data.notRecorded ? "data-unknown" : "data-untested";
 }
 
 /**
  * Says the same as {@link dataLabel} with its reason, such as "3 acknowledged writes were lost, which breaks no
  * promise".
  */
-export function describeData(data: CountedData | undefined, language: Language): string {
-  if (data === undefined) return say(language, "data-is-unknown");
+export function describeData(data: CountedData, language: Language): string {
+  if (data.notRecorded) return say(language, "data-is-unknown");
   const main = mainHarm(data);
   if (main !== undefined) return describeHarm(main, language);
   if (data.ofWorkload === true) return say(language, "data-is-safe-for-workload");
@@ -108,14 +109,9 @@ export interface DataRow {
   readonly seed?: number;
 }
 
-/**
- * Lists the harms of many runs, and then the runs that were untested or safe. A run with two harms counts in two rows.
- *
- * @param seeds the number of all runs
- */
-export function dataRows(data: DataSummary | undefined, seeds: number, language: Language): DataRow[] {
-  if (data === undefined)
-    return seeds === 0 ? [] : [{ state: "untested", runs: seeds, text: describeData(data, language) }];
+/** Lists the harms of many runs, and then the runs that were untested or safe. A run with two harms counts in two rows. */
+export function dataRows(data: DataSummary | undefined, language: Language): DataRow[] {
+  if (data === undefined) return [];
   const harmed = data.harms.map(({ runs, smallestSeed: seed, ...harm }): DataRow => {
     return { state: harm.allowed ? "allowed" : "broken", runs, text: describeHarm(harm, language), seed };
   });

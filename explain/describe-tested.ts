@@ -21,10 +21,7 @@ export type TestedCounts = Pick<Counts, "seeds" | "faults" | "tested">;
 /** The number of error codes to name. */
 const ERRORS_SHOWN = 3;
 
-/**
- * Lists the promises that were judged, the operations that succeeded and the faults that struck. Older reports know
- * only the faults.
- */
+/** Lists the promises that were judged, the operations that succeeded and the faults that struck. */
 export function testedLines(counts: TestedCounts, language: Language): TestedLine[] {
   const words = wordsIn(language);
   const { seeds, faults, tested } = counts;

@@ -35,8 +35,8 @@ export function agreementText({ agreement, expectation, counts, data }: SuiteRep
 }
 
 /** Says what happened to the data of an entry, with a line for each harm and for the other runs. */
-export function dataTexts({ data, counts }: SuiteReportEntry, language: Language): string[] {
-  return dataRows(data, counts.seeds, language).map(({ text, runs, seed }) => {
+export function dataTexts({ data }: SuiteReportEntry, language: Language): string[] {
+  return dataRows(data, language).map(({ text, runs, seed }) => {
     const params = { text, runs: counted("run", runs, language) };
     return seed === undefined
       ? say(language, "data-in-runs", params)

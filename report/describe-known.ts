@@ -36,7 +36,7 @@ export function describeNeed({ needs, mayNeedLess }: FindingNeed, language: Lang
   return say(language, mayNeedLess ? "hunt-needs-at-most" : "hunt-needs", params);
 }
 
-/** Sorts findings by their needs. Those of an older report have none, and keep their order. */
+/** Sorts findings by their needs. Those without a known need keep their order. */
 export function compareFindingNeeds(one: NamedFinding | undefined, other: NamedFinding | undefined): number {
   return compareNeeds(one?.needs ?? "no-fault", other?.needs ?? "no-fault");
 }

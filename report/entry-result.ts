@@ -31,16 +31,6 @@ export function resultOf(entry: SuiteReportEntry): EntryResult {
   const agreement = hasUnjudgedRuns(entry) ? "missed" : entry.agreement;
   const broken = worstFinding(counts, expectation);
   const violation = { seed: worstSeed(entry) ?? firstSeed, finding: hasUnjudgedRuns(entry) ? undefined : broken?.kind };
-  // An older report does not say what happened to the data, but a violation in it is a broken promise all the same.
-  if (data === undefined && broken !== undefined)
-    return {
-      entry,
-      agreement,
-      label: "data-broken",
-      severity: "serious",
-      runs: counts.verdicts.violated,
-      ...violation,
-    };
   // A harm that the mode allows must not hide the one for which the entry failed.
   const harms = data?.harms.filter(({ allowed }) => !allowed || agreement !== "missed" || broken === undefined);
   const cell = summarize(entry, harms);
@@ -48,9 +38,9 @@ export function resultOf(entry: SuiteReportEntry): EntryResult {
   return {
     entry,
     agreement,
-    label: counts.seeds === 0 ? "results-not-run" : harm === undefined ? dataLabel(data) : `harm-${harm}`,
+    label: harm === undefined ? dataLabel(data) : `harm-${harm}`,
     severity: cell.severity,
-    runs: data === undefined ? counts.seeds : cell.showing,
+    runs: cell.showing,
     ...(agreement === "missed" ? violation : { seed: cell.run?.seed ?? firstSeed, finding: cell.harm }),
   };
 }
@@ -87,11 +77,9 @@ function classifyFailure(entry: SuiteReportEntry): (typeof FAILURES)[number] {
   if (hasUnjudgedRuns(entry)) return "unjudged";
   const finding = worstFinding(entry.counts, entry.expectation);
   if (finding === undefined || entry.unexpected.length === 0) return "no-finding";
-  const { severity, harms = [] } = propertiesOf(finding.kind);
-  if (severity === "crash") return "crash";
+  if (propertiesOf(finding.kind).severity === "crash") return "crash";
   const harm = entry.data?.harms.find(({ allowed }) => !allowed);
-  // An older report does not say what happened to the data.
-  return harm === undefined ? (harms[0] ?? "other-finding") : nameHarm(harm);
+  return harm === undefined ? "other-finding" : nameHarm(harm);
 }
 
 /** These names appear in the page's URLs, so renaming one breaks links. */

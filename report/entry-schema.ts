@@ -106,10 +106,10 @@ const counts = v.strictObject({
       smallestSeed: count,
     }),
   ),
-  /** The promises that the findings concern. Missing without findings, and in reports of builds that did not record it. */
+  /** The promises that the findings concern. Missing without findings. */
   blamed: v.exactOptional(v.strictObject({ broken: names, doubted: names })),
   faults: v.array(v.strictObject({ class: v.string(), planned: count, fired: count })),
-  /** Missing if no run was judged, and in reports of builds that did not record it. */
+  /** Missing if no run has recorded what it tested. */
   tested: v.exactOptional(tested),
 });
 
@@ -118,6 +118,7 @@ const stateCount = {
   state: v.picklist(DATA_STATES),
   reason: v.exactOptional(v.picklist(UNTESTED_REASONS)),
   ofWorkload: v.exactOptional(v.literal(true)),
+  notRecorded: v.exactOptional(v.literal(true)),
   ...dataRuns,
 };
 
@@ -239,11 +240,11 @@ export const entrySchema = v.strictObject({
   firstSeed: count,
   /** The number of seeds planned for all shards together; null for as many as the time allows. */
   planned: v.nullable(count),
-  /** Missing without runs, and in reports of builds that did not record it. */
+  /** Missing without runs. */
   data: v.exactOptional(data),
-  /** Only for the hazards in which the primary is lost, and not in older reports. */
+  /** Only for the hazards in which the primary is lost. */
   lastWrites: v.exactOptional(lastWritesSchema),
-  /** Only for the same hazards, if a run had stale reads, and not in older reports. */
+  /** Only for the same hazards, if a run had stale reads. */
   staleAfterFaults: v.exactOptional(staleAfterFaultsSchema),
   counts,
   agreement: v.picklist(["met", "undecided", "missed"]),

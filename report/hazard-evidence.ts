@@ -20,8 +20,7 @@ export type CellMetric = Pick<MetricSummary, "name" | "p50" | "shown">;
 type Shortfall = "no-replica" | "no-reads" | "offline" | "untested";
 
 /**
- * Returns undefined if the evidence is complete. Reports of older builds lack some metrics, which then prove nothing
- * either way.
+ * Returns undefined if the evidence is complete. A metric that was not recorded proves nothing either way.
  *
  * @param isSafe false if the runs had stale reads, which only a replica can have answered
  */
@@ -39,7 +38,7 @@ function findShortfallOfLoss(
   { counts, lastWrites }: HazardEntry,
   metric: (name: string) => CellMetric | undefined,
 ): Shortfall | undefined {
-  // Only runs whose last fault struck record their last writes. In older reports, every fault must have struck.
+  // Only runs whose last fault struck record their last writes. Without them, every fault must have struck.
   const hasStruck = lastWrites !== undefined || counts.faults?.every(({ planned, fired }) => fired === planned);
   if (hasStruck !== true || (metric("primary-losses")?.shown ?? counts.seeds) < counts.seeds) return "untested";
   return lastWrites?.resumed === "no" || (metric("failovers-missed")?.shown ?? 0) > 0 ? "offline" : undefined;

@@ -42,7 +42,7 @@ export function claimAgreement({ expected, verdict, observations: all }: JudgedC
     const open = observations.some((observation) => observation.outcome === "open" && observation.expected !== "open");
     return open ? "undecided" : "met";
   }
-  // Some claims, and those in older reports, have only a recorded verdict.
+  // Some claims have only a recorded verdict.
   if (expected === undefined) return "met";
   if (verdict === "undecided") return "undecided";
   return verdict === expected ? "met" : "missed";

@@ -1,14 +1,11 @@
 import type { Message } from "../host/text/message.ts";
+import type { Counts } from "../runs/results/tally.ts";
 import type { PromiseCount } from "../runs/results/tested.ts";
-import { topologyNamed } from "../scenarios/catalogue.ts";
 import type { MessageId } from "../messages/english.ts";
-import type { SuiteReportEntry } from "./suite-report.ts";
-
-type Promised = Pick<PromiseCount, "property" | "of" | "between" | "level">;
 
 /** Names, as briefly as possible, the strongest consistency for which the runs of an entry were judged. */
-export function judgedConsistency({ topology, counts }: Pick<SuiteReportEntry, "topology" | "counts">): Message {
-  const promises = counts.tested === undefined ? promisesOf(topology) : judgedPromises(counts.tested.promises);
+export function judgedConsistency({ tested }: Counts): Message {
+  const promises = judgedPromises(tested?.promises ?? []);
   const named = (id: MessageId): Message => ({ id, params: {} });
   const level = promises.find(({ property }) => property === "isolation")?.level;
   if (level !== undefined) return { id: "consistency-isolation", params: { level } };
@@ -25,20 +22,7 @@ export function judgedConsistency({ topology, counts }: Pick<SuiteReportEntry, "
 }
 
 /** Leaves out promises that some runs may have broken unnoticed, because their faults went beyond the fault model. */
-function judgedPromises(promises: readonly PromiseCount[]): Promised[] {
+function judgedPromises(promises: readonly PromiseCount[]): PromiseCount[] {
   const lifted = new Set(promises.flatMap(({ property, status }) => (status === "beyond-model" ? [property] : [])));
   return promises.filter(({ property, status }) => status === "judged" && !lifted.has(property));
-}
-
-/**
- * Returns the mode's promises in this build, as a fallback for older reports that do not say which promises were
- * judged.
- */
-function promisesOf(topology: string): readonly Promised[] {
-  try {
-    return topologyNamed(topology)?.promises ?? [];
-  } catch {
-    // The report may come from another build with modes that this one does not know.
-    return [];
-  }
 }

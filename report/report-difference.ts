@@ -1,3 +1,5 @@
+import { countUntestedRuns } from "../runs/results/data-tally.ts";
+import { total } from "../runs/results/tested.ts";
 import { isForeseen, type FindingKind } from "../runs/scenario.ts";
 import type { JudgedClaim } from "../scenarios/claims/judge-claim.ts";
 import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
@@ -126,7 +128,7 @@ function runsOf({ entries }: SuiteReport, seen: readonly (Sighting | undefined)[
   if (counts === undefined) return 0;
   if (subject.finding === null || subject.case !== null) return counts.seeds;
   // A run that has tested nothing is no evidence of a repair.
-  const untested = data?.states.find(({ state }) => state === "untested")?.runs ?? 0;
+  const untested = total(countUntestedRuns([{ data }]), ({ runs }) => runs);
   return counts.seeds - Math.max(untested, counts.verdicts.failed + counts.verdicts.unknown);
 }
 

@@ -6,6 +6,7 @@ import { claimSchema, tableSchema } from "./claims-schema.ts";
 import { huntSchema, namedFinding } from "./hunt/hunt-schema.ts";
 import { count, message, names, rows } from "./schema-parts.ts";
 import { entrySchema, type retest } from "./entry-schema.ts";
+import { migrateReport } from "./migrate-report.ts";
 import { neededRepairsSchema } from "./needed-repairs.ts";
 
 /** The version of the format of `report.json`. Increase it whenever this build would misread an older report. */
@@ -48,7 +49,7 @@ const suiteReport = v.strictObject({
   scenarioFiles: v.exactOptional(v.record(v.string(), v.string())),
   /**
    * The user's scenario and designs, and all files that they import. A row with a `part` covers something else that the
-   * module at its path depends on, such as "args". Missing if there are none, and in older reports.
+   * module at its path depends on, such as "args". Missing if none are known.
    */
   sources: v.exactOptional(rows({ path: v.string(), part: v.exactOptional(v.string()), hash: v.string() })),
   /** The shard that this report covers; null for the whole suite. */
@@ -74,7 +75,7 @@ const suiteReport = v.strictObject({
   ),
   /** Missing if the suite does not explore the engine, and in all shards but the first. */
   engine: v.exactOptional(engine),
-  /** Present only in the report of a hunt, and not in older ones. */
+  /** Present only in the report of a hunt. */
   hunt: v.exactOptional(huntSchema),
   /** For the readers of a file. Faultline itself derives them from the other fields; see limits.ts. */
   limits: v.exactOptional(
@@ -140,7 +141,7 @@ export class ReportFormatError extends MessageError {
 }
 
 /**
- * Validates a saved report.
+ * Validates a saved report, and converts it to today's form.
  *
  * @param input the parsed JSON
  * @throws ReportFormatError that names the first invalid field
@@ -152,7 +153,7 @@ export function readSuiteReport(input: unknown): SuiteReport {
     throw new ReportFormatError(checkedMessage("report-schema", { found: schema.output.schema, known: REPORT_SCHEMA }));
   }
   const parsed = v.safeParse(suiteReport, input);
-  if (parsed.success) return parsed.output;
+  if (parsed.success) return migrateReport(parsed.output);
   const [issue] = parsed.issues;
   const { expected, received, type } = issue;
   const place = v.getDotPath(issue) ?? "–";

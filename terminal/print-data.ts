@@ -91,8 +91,8 @@ function printDataLines(
 }
 
 /** Prints in how many runs of an entry each harm showed, and how many were safe or untested. */
-export function printDataOfEntry(out: Terminal, { data, counts }: SuiteReportEntry, indent: string): void {
-  for (const [at, { state, runs, text, seed }] of dataRows(data, counts.seeds, out.language).entries()) {
+export function printDataOfEntry(out: Terminal, { data }: SuiteReportEntry, indent: string): void {
+  for (const [at, { state, runs, text, seed }] of dataRows(data, out.language).entries()) {
     const head = indent + countRow(at === 0 ? out.say("data-row") : "", runs);
     // Do not print safe runs in green if the entry as a whole is not safe.
     const paint = state === "safe" && stateOf(data) !== "safe" ? out.dim : paintOf(out, state);

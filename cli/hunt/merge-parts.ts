@@ -6,10 +6,9 @@ import { MAX_RECORDED_BYTES, type OwnParts } from "../../files/report-page.ts";
 import { printChecklist, printKindsOfItems } from "../../hunt/describe-checklist.ts";
 import { printAdvice, printNothingFound } from "../../hunt/describe-hunt.ts";
 import { printKnown, printNewFindings, printNothingNew } from "../../hunt/describe-known.ts";
-import { summarizeHunt } from "../../report/hunt/hunt-summary.ts";
+import { summarizeHunt, type HuntReport } from "../../report/hunt/hunt-summary.ts";
 import type { MergedHunt } from "../../report/hunt/merge-hunts.ts";
 import { listLimits } from "../../report/limits.ts";
-import type { SuiteReport } from "../../report/suite-report.ts";
 import { total } from "../../runs/results/tested.ts";
 import { printLimits, printTested, printTestedSummary } from "../../terminal/print-tested.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
@@ -43,9 +42,9 @@ export function finishMergedHunt(
   return writeOutputs({ report, own, errors: [] }, reporters, context);
 }
 
-function printVerdict(out: Terminal, report: SuiteReport, verbose: boolean): void {
+function printVerdict(out: Terminal, report: HuntReport, verbose: boolean): void {
   const hunt = summarizeHunt(report);
-  const { counts, checklist, failure, findings, problems = [], advice = [] } = hunt;
+  const { counts, checklist, failure, findings, problems, advice } = hunt;
   const { known = [], verdict } = report;
   // A run with several known findings counts for each, so their sum could exceed all runs.
   const runs = {
@@ -74,7 +73,7 @@ function printVerdict(out: Terminal, report: SuiteReport, verbose: boolean): voi
   const id = report.ended === "interrupted" ? "hunt-interrupted" : "hunt-undecided";
   const undecided = out.say(id, { runs: counted("run", counts.seeds, out.language) });
   printWrapped(out, `${DATA_MARKS.untested} ${undecided}`, "  ", out.yellow);
-  for (const message of report.hunt?.pending ?? []) printWrapped(out, `  ${out.render(message)}`, "    ");
+  for (const message of hunt.pending ?? []) printWrapped(out, `  ${out.render(message)}`, "    ");
   for (const problem of problems) printWrapped(out, `  ${problemText(problem, out.language)}`, "    ");
 }
 

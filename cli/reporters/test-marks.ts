@@ -14,8 +14,7 @@ export function paintMark(out: Terminal, agreement: Agreement): string {
 
 /** Whether a result met its expectation only because its runs could not show any harm. The exit code ignores that. */
 export function isMetUntested({ entry, agreement }: EntryResult): boolean {
-  // An older report has not recorded what happened to the data, but an expected violation in it was found all the same.
-  return agreement === "met" && stateOf(entry.data) === "untested" && entry.counts.verdicts.violated === 0;
+  return agreement === "met" && stateOf(entry.data) === "untested";
 }
 
 /** Judges a result as a test. What was not tested has not passed, so it gets no tick. */

@@ -38,7 +38,7 @@ export function replayOf(report: SuiteReport, entry: SuiteReportEntry, seed: num
 export function nextCommand(report: SuiteReport): string | undefined {
   for (const { entry, agreement } of listResults(report)) {
     // Harm that the design allows needs no attention.
-    const isBroken = agreement === "missed" || stateOf(entry.data) === "broken" || entry.counts.findings.length > 0;
+    const isBroken = agreement === "missed" || stateOf(entry.data) === "broken";
     const seed = isBroken ? worstSeed(entry) : undefined;
     if (seed !== undefined) return replayOf(report, entry, seed);
   }

@@ -56,7 +56,7 @@ export function HuntHead({ report, hunt }: { readonly report: SuiteReport; reado
       </h1>
       <p>
         {facts.filter(Boolean).join(" · ")}
-        {repeat !== undefined && (
+        {repeat !== null && (
           <>
             {" · "}
             <CopyButton label={page.say("hunt-page-copy-repeat")} text={() => repeat} />
@@ -82,8 +82,7 @@ function classify({ verdict, ended, known = [], hunt }: SuiteReport): Result {
 }
 
 function listNotes({ verdict, ended, known = [] }: SuiteReport, hunt: HuntSummary, language: Language): string[] {
-  const { failure, scenarios, findings, allowedHarms } = hunt;
-  const { problems = scenarios.flatMap((entry) => entry.problems) } = hunt;
+  const { failure, findings, problems, allowedHarms } = hunt;
   const harms = allowedHarms.map((harm) =>
     say(language, "hunt-page-harm", { runs: counted("run", harm.runs, language), harm: describeHarm(harm, language) }),
   );

@@ -1,10 +1,9 @@
 import { useMemo } from "preact/hooks";
 import { isCommand } from "../../explain/replay-command.ts";
 import { compareFindingNeeds } from "../../report/describe-known.ts";
-import { summarizeHunt } from "../../report/hunt/hunt-summary.ts";
+import { summarizeHunt, type HuntReport } from "../../report/hunt/hunt-summary.ts";
 import type { ShownRun } from "../../report/hunt/shown-run.ts";
 import type { HuntAdvice, HuntFinding } from "../../report/hunt/hunt-schema.ts";
-import type { SuiteReport } from "../../report/suite-report.ts";
 import { compareSeverity } from "../../runs/judge/finding-table.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { Command } from "../verdicts/result-parts.tsx";
@@ -15,7 +14,7 @@ import { RunPanel } from "./run-panel.tsx";
 import "./hunt.css";
 
 /** Shows the findings of a hunt beside the run of one of them, and then what the hunt has tested. */
-export function HuntScreen({ report }: { readonly report: SuiteReport }) {
+export function HuntScreen({ report }: { readonly report: HuntReport }) {
   const page = usePage();
   const hunt = useMemo(() => summarizeHunt(report), [report]);
   const found = useMemo(
@@ -56,7 +55,7 @@ export function HuntScreen({ report }: { readonly report: SuiteReport }) {
         </div>
       )}
       <HuntTotals hunt={hunt} />
-      <NextSteps advice={hunt.advice ?? []} />
+      <NextSteps advice={hunt.advice} />
     </article>
   );
 }

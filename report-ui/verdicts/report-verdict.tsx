@@ -92,10 +92,9 @@ export function ReportVerdict({
 /** Says what the verdict does not cover. An entry can pass although its data came to harm, or was never tested. */
 function describeLimits(report: SuiteReport, language: Language): string[] {
   const { entries, ended, shard, verdict, leftOut = [] } = report;
-  const states = entries.map(({ data, counts }) => (counts.verdicts.violated > 0 ? "broken" : data?.state));
   const lacksSeeds = entries.some(({ problems }) => problems.some(({ kind }) => kind === "too-few-seeds"));
   const despite = (["broken", "allowed", "untested"] as const).flatMap((state) => {
-    const count = states.filter((each) => each === state).length;
+    const count = entries.filter(({ data }) => data?.state === state).length;
     return count === 0 ? [] : say(language, `results-despite-${state}`, { entries: counted("entry", count, language) });
   });
   return [

@@ -27,7 +27,7 @@ export function fateRows(entries: readonly HazardEntry[], hazard: FateHazard, mo
     if (lastWrites !== undefined) {
       rows.set(design, { ...lastWrites, design, scenario, recorded: RECORDED_ENTRIES.includes(entry) });
     } else if (rows.get(design)?.lost === 0 && entry.data?.harms.some(({ harm }) => harm === "lost-writes")) {
-      // The recorded run would deny a loss that an older report has found.
+      // The recorded run would deny a loss that the report has found.
       rows.delete(design);
     }
   }

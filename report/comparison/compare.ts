@@ -100,11 +100,11 @@ function compareMode(entry: SuiteReportEntry): ComparedMode {
   };
 }
 
-export function consistencyOf({ topology, counts, expectation, agreement }: SuiteReportEntry): Consistency {
+export function consistencyOf({ counts, expectation, agreement }: SuiteReportEntry): Consistency {
   const { holds, excused, violated } = counts.verdicts;
   const worst = worstFinding(counts, expectation);
   return {
-    promised: judgedConsistency({ topology, counts }),
+    promised: judgedConsistency(counts),
     held: violated === 0 && holds + excused > 0 && agreement !== "undecided",
     broken:
       worst === undefined

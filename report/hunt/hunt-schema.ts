@@ -34,16 +34,16 @@ export const huntSchema = v.strictObject({
     scenario: v.string(),
     seed: count,
   }),
-  /** Whether a finding has ended the search before its limit. Missing in older reports. */
-  hasEndedAtFinding: v.exactOptional(v.boolean()),
+  /** Whether a finding has ended the search before its limit. */
+  hasEndedAtFinding: v.optional(v.boolean(), false),
   /** Why a run could not be judged or repeated. */
   failure: v.exactOptional(message),
   /** Why all runs together are no pass. */
   problems: v.pipe(v.array(problem), v.readonly()),
   /** Why the hunt must go on before it can pass. Missing if it need not. */
   pending: v.exactOptional(v.pipe(v.array(message), v.readonly())),
-  /** The kinds of faults in the design's fault model. */
-  tolerated: names,
+  /** The kinds of faults in the design's fault model; null if they were not recorded. */
+  tolerated: v.nullable(names),
   untried: rows({ scenario: v.string(), reason: v.picklist(["not-possible", "beyond-model", "no-engine"]) }),
   untestedActions: names,
   checklist: v.exactOptional(
@@ -70,7 +70,8 @@ export const huntSchema = v.strictObject({
   ),
   /** What to do next: a sentence, and the commands or the code that it introduces. */
   advice: rows({ message, lines: names }),
-  repeat: v.string(),
+  /** The command that repeats the hunt; null if it was not recorded. */
+  repeat: v.nullable(v.string()),
 });
 
 export type HuntDetails = v.InferOutput<typeof huntSchema>;

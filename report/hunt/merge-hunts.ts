@@ -4,14 +4,14 @@ import { total } from "../../runs/results/tested.ts";
 import { compareFindingNeeds, nameFinding, sumKnown } from "../describe-known.ts";
 import { joinEntries, joinExpectations } from "../join-entries.ts";
 import { checkParts, latest, mergeTimings, type NamedReport } from "../merge-reports.ts";
-import type { SuiteReport, SuiteReportEntry } from "../suite-report.ts";
+import type { SuiteReportEntry } from "../suite-report.ts";
 import { sumChecklist, type ChecklistResult } from "./checklist-result.ts";
 import type { HuntDetails, HuntFinding } from "./hunt-schema.ts";
-import { summarizeHunt } from "./hunt-summary.ts";
+import { isHunt, summarizeHunt, type HuntReport } from "./hunt-summary.ts";
 import type { UnreachedCode } from "./unreached.ts";
 
 export interface MergedHunt {
-  readonly report: SuiteReport;
+  readonly report: HuntReport;
   /** For each of its findings, the place of a part among the given ones, and of the finding in that part. */
   readonly origins: readonly { readonly part: number; readonly finding: number }[];
 }
@@ -20,9 +20,9 @@ export interface MergedHunt {
 export function mergeHunts(parts: readonly NamedReport[]): MergedHunt {
   // Each machine draws its own first seed unless the user names one.
   checkParts(parts, ["firstSeed"]);
-  const reports = parts.map(({ report }) => report);
-  const [first] = reports as [SuiteReport];
-  const hunts = reports.flatMap(({ hunt }) => hunt ?? []);
+  const reports = parts.map(({ report }) => report).filter(isHunt);
+  const [first] = reports as [HuntReport];
+  const hunts = reports.map(({ hunt }) => hunt);
   const groups = groupFindings(reports);
   const huntRuns = total(reports, (report) => summarizeHunt(report).counts.seeds);
   const scenarios = groupBy(
@@ -45,7 +45,7 @@ export function mergeHunts(parts: readonly NamedReport[]): MergedHunt {
   ).map(([message]) => message);
   const isOpen = ended === "interrupted" || problems.length + pending.length > 0;
   const withoutFailure = findings.length > 0 ? "unexpected" : isOpen ? "undecided" : "as-expected";
-  const report: SuiteReport = {
+  const report: HuntReport = {
     ...first,
     shard: null,
     ended,
@@ -66,9 +66,9 @@ interface MergedFinding {
 }
 
 /** A finding that several parts have is listed once, with the case of the first of them and the runs of all. */
-function groupFindings(reports: readonly SuiteReport[]): MergedFinding[] {
+function groupFindings(reports: readonly HuntReport[]): MergedFinding[] {
   const all = reports.flatMap(({ hunt, entries }, part) =>
-    (hunt?.findings ?? []).map((finding, place) => ({
+    hunt.findings.map((finding, place) => ({
       finding,
       entry: entries.find((entry) => entry.case !== null && entry.case === finding.case),
       origin: { part, finding: place },

@@ -15,18 +15,16 @@ export interface PromiseResult {
 }
 
 /** Lists the promises, the broken ones first. */
-export function listPromiseResults({ findings, blamed, tested = NOTHING_TESTED }: Counts): PromiseResult[] {
+export function listPromiseResults({ blamed, tested = NOTHING_TESTED }: Counts): PromiseResult[] {
   const judged = new Map<string, number>();
   for (const { property, status, runs } of tested.promises)
     judged.set(property, Math.max(judged.get(property) ?? 0, status === "judged" ? runs : 0));
   const { broken = [], doubted = [] } = blamed ?? {};
-  // An older report does not say which promises its findings break, so it vouches for none.
-  const isUnattributed = findings.length > 0 && blamed === undefined;
   const results = [...new Set([...judged.keys(), ...broken])].map((name): PromiseResult => {
     const runs = judged.get(name) ?? 0;
     if (broken.includes(name)) return { name, runs, state: "broken" };
     if (runs === 0) return { name, runs, state: "untested" };
-    return { name, runs, state: isUnattributed || doubted.includes(name) ? "suspect" : "kept" };
+    return { name, runs, state: doubted.includes(name) ? "suspect" : "kept" };
   });
   const withLevel = (result: PromiseResult): PromiseResult => {
     const levels = new Set(

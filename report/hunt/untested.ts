@@ -21,11 +21,9 @@ import { listUnmetAssertions } from "./unmet-assertions.ts";
 import { describeUncalled } from "./unreached.ts";
 
 /** The part of a hunt's summary that shows its limits. */
-type EndedHunt = Pick<
-  HuntSummary,
-  "counts" | "scenarios" | "tolerated" | "untried" | "untestedActions" | "hasEndedAtFinding"
-> & {
+type EndedHunt = Pick<HuntSummary, "counts" | "scenarios" | "untried" | "untestedActions" | "hasEndedAtFinding"> & {
   readonly findings: readonly unknown[];
+  readonly tolerated?: HuntSummary["tolerated"];
   readonly checklist?: HuntSummary["checklist"] | undefined;
   readonly unreached?: HuntSummary["unreached"] | undefined;
 };
@@ -71,7 +69,7 @@ export function listLimitsOfHunt(hunt: EndedHunt, language: Language): Limit[] {
   return [...major, ...minor].map((limit) => ({
     ...limit,
     // A hunt that ends at its first finding has had no time for its goals, and claims nothing about them.
-    ...(hunt.hasEndedAtFinding === true && GOAL_KINDS.some((kind) => kind === limit.kind) && { isMajor: false }),
+    ...(hunt.hasEndedAtFinding && GOAL_KINDS.some((kind) => kind === limit.kind) && { isMajor: false }),
     ...(hunt.findings.length > 0 &&
       NEEDING_RUNS.has(limit.kind) && { remedy: say(language, "hunt-page-repair-first") }),
   }));
@@ -130,7 +128,7 @@ function findFaults({ counts, tolerated }: EndedHunt, language: Language): Named
 }
 
 function findWork(hunt: EndedHunt, language: Language): Named[] {
-  const { counts, scenarios, checklist, untried = [], untestedActions = [] } = hunt;
+  const { counts, scenarios, checklist, untried, untestedActions } = hunt;
   const { operations, writtenAt = [] } = counts.tested ?? NOTHING_TESTED;
   const working = new Set(operations.filter(({ succeeded }) => succeeded > 0).map(({ op }) => op));
   const idle = operations.filter(({ op }) => !working.has(op));

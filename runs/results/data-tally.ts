@@ -6,7 +6,6 @@ import {
   UNTESTED_REASONS,
   worstFirst,
   type DataOutcome,
-  type DataState,
   type Harm,
   type JudgedHarm,
   type UntestedReason,
@@ -16,6 +15,8 @@ import { total } from "./tested.ts";
 /** What happened to the data of a run, without the evidence. */
 export interface CountedData extends Omit<DataOutcome, "harms"> {
   readonly harms: readonly JudgedHarm[];
+  /** Set if a saved report knows only the verdicts of the runs, and not their harms. */
+  readonly notRecorded?: true;
 }
 
 /** Runs that have something in common, and the one of them to open. */
@@ -27,12 +28,7 @@ export interface DataRuns {
 }
 
 /** The runs in one state. Untested runs are counted for each reason. */
-export interface StateCount extends DataRuns {
-  readonly state: DataState;
-  readonly reason?: UntestedReason;
-  /** See {@link DataOutcome.ofWorkload}. */
-  readonly ofWorkload?: true;
-}
+export interface StateCount extends DataRuns, Omit<CountedData, "harms"> {}
 
 /** The runs with one harm. A run may have several. */
 export interface HarmCount extends DataRuns, JudgedHarm {}
@@ -60,7 +56,8 @@ export interface UntestedRuns {
 
 /** Counts the untested runs of some entries for each reason that occurred. */
 export function countUntestedRuns(entries: readonly { readonly data?: DataSummary | undefined }[]): UntestedRuns[] {
-  const untested = entries.flatMap(({ data }) => data?.states ?? []).filter(({ state }) => state === "untested");
+  const states = entries.flatMap(({ data }) => data?.states ?? []);
+  const untested = states.filter(({ state, notRecorded }) => state === "untested" && !notRecorded);
   return UNTESTED_REASONS.flatMap((reason) => {
     const runs = total(untested, (row) => ((row.reason ?? "undecided") === reason ? row.runs : 0));
     return runs === 0 ? [] : { reason, runs };

@@ -44,7 +44,7 @@ export type Gap =
   | { readonly kind: "never-stored"; readonly property: string; readonly ofProgram?: true }
   /** A server keeps clients' data in these folders outside its disk, where no fault strikes it. */
   | { readonly kind: "outside-disk"; readonly folders: readonly string[] }
-  /** No fault of any class struck, or no upgrade. There is one such gap for each class. Older reports give no reason. */
+  /** No fault of any class struck, or no upgrade. There is one such gap for each class. */
   | {
       readonly kind: "fault-never-fired";
       readonly class: string;
@@ -81,7 +81,7 @@ const NOT_ABOUT_DATA: ReadonlySet<string> = new Set<ModePromise["property"]>([
 ]);
 
 /**
- * Returns why runs tested nothing; an empty list if they did. Of older reports, only the faults are known.
+ * Returns why runs tested nothing; an empty list if they did.
  *
  * @param states the states in which the runs have left the data
  */

@@ -64,11 +64,11 @@ export interface Counts {
   readonly findings: readonly FindingCount[];
   /** The same findings, counted by their names. Missing if each is named by its kind; see {@link listNamed}. */
   readonly named?: readonly NamedCount[];
-  /** The promises that the findings of these runs concern. Missing without findings, and in older reports. */
+  /** The promises that the findings of these runs concern. Missing without findings. */
   readonly blamed?: BlamedPromises;
   /** In order of class. */
   readonly faults: readonly FaultActivation[];
-  /** Missing if no run was judged, and in older reports. */
+  /** Missing if no run has recorded what it tested. */
   readonly tested?: Tested;
 }
 

@@ -66,7 +66,7 @@ describe("the evidence of an entry", () => {
     expect(ofOperations).toMatch(saying("tested-errors", { codes: "1\u00a0×\u00a0timeout" }));
     expect(summarizeTested(isolated.counts, "en")).toMatch(saying("summary-tested-conflicts", { conflicts: 2 }));
     expect(listPromiseResults(isolated.counts)).toMatchObject([{ name: "isolation", level: "snapshot-isolation" }]);
-    expect(judgedConsistency(isolated).params).toEqual({ level: "snapshot-isolation" });
+    expect(judgedConsistency(isolated.counts).params).toEqual({ level: "snapshot-isolation" });
   });
 
   test("leaves an entry undecided if nothing was tested, unless it is a saved case", () => {
@@ -80,7 +80,8 @@ describe("the evidence of an entry", () => {
 });
 
 describe("the consistency of a mode", () => {
-  const named = (runs: readonly EntryRun[], topology?: string): string => judgedConsistency(entryOf(runs, topology)).id;
+  const named = (runs: readonly EntryRun[], topology?: string): string =>
+    judgedConsistency(entryOf(runs, topology).counts).id;
 
   test("comes from the report, so the design need not be at hand", () => {
     expect(named([judging(1, { linearizable: "judged" })], "./absent.mjs")).toBe("consistency-linearizable");
@@ -94,9 +95,8 @@ describe("the consistency of a mode", () => {
     expect(named(runs)).toBe("consistency-values-only");
   });
 
-  test("of an older report is what the mode promises, and nothing is made up for an unknown one", () => {
-    expect(named([holding(1)])).toBe("consistency-linearizable");
-    expect(named([holding(1)], "./absent.mjs")).toBe("consistency-unnamed");
+  test("is not made up if the report does not say what was judged", () => {
+    expect(named([holding(1)])).toBe("consistency-unnamed");
   });
 });
 

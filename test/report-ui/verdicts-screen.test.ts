@@ -2,7 +2,7 @@ import { h } from "preact";
 import { expect, test } from "vitest";
 import { VerdictsScreen } from "../../report-ui/verdicts/verdicts-screen.tsx";
 import type { EntryRun } from "../../report/entry-record.ts";
-import type { SuiteReport } from "../../report/suite-report.ts";
+import { readSuiteReport, type SuiteReport } from "../../report/suite-report.ts";
 import { failing, holding, losing, reportOf, shared, single, violating } from "../report/support/suite-reports.ts";
 import { pattern, saying } from "../support/saying.ts";
 import { draw } from "./support/drawn.ts";
@@ -58,7 +58,7 @@ test("a report that did not pass gives the reason, also if no promise was broken
 test("an older report is never shown as safe, and its violations stay broken promises", () => {
   const older = (run: EntryRun): SuiteReport => {
     const report = reportWith(run);
-    return { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
+    return readSuiteReport({ ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) });
   };
   expect(read(older(holding(1)), ".result-data")).toEqual(["? not recorded 1 of 1 run"]);
   expect(read(older(lost), ".result-data")).toEqual(["! breaks a promise 1 of 1 run"]);

@@ -60,7 +60,7 @@ describe("a cell", () => {
     expect(cell?.result).toBe("untested");
   });
 
-  test("falls back on recorded runs, and says so, if an older report has not judged the data", () => {
+  test("falls back on recorded runs, and says so, if the report has no data for it", () => {
     expect(tableOf(crash)).toEqual(recorded);
     expect(recorded.recorded).toBe(true);
     expect(tableOf(...structuredClone(RECORDED_ENTRIES)).recorded).toBe(false);

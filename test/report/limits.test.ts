@@ -5,6 +5,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import { ReporterSet } from "../../cli/reporters/reporter-set.ts";
 import { HuntScreen } from "../../report-ui/hunt/hunt-screen.tsx";
 import { VerdictsScreen } from "../../report-ui/verdicts/verdicts-screen.tsx";
+import { isHunt } from "../../report/hunt/hunt-summary.ts";
 import { listLimits } from "../../report/limits.ts";
 import { readSuiteReport, type SuiteReport } from "../../report/suite-report.ts";
 import { NOTHING_TESTED, type GoalCount, type Tested } from "../../runs/results/tested.ts";
@@ -34,11 +35,11 @@ function print(reporter: string, report: SuiteReport): string {
 }
 
 test.each([null, "hunt"])("every output of the suite %s has the same limits", { tags: ["slow"] }, (suite) => {
-  const report = reportOf([[single, [runWith(LIMITED)]]], undefined, { suite });
+  const report = readSuiteReport(reportOf([[single, [runWith(LIMITED)]]], undefined, { suite }));
   const summary = join(folderWith({}), "summary.md");
   vi.stubEnv("GITHUB_STEP_SUMMARY", summary);
   onTestFinished(() => void vi.unstubAllEnvs());
-  const page = draw(h(suite === "hunt" ? HuntScreen : VerdictsScreen, { report }), "#verdicts");
+  const page = draw(isHunt(report) ? h(HuntScreen, { report }) : h(VerdictsScreen, { report }), "#verdicts");
   const outputs = [
     ...["list", "junit", "github"].map((reporter) => print(reporter, report)),
     readFileSync(summary, "utf8"),

@@ -155,7 +155,7 @@ test("an older report, which has not recorded what happened to the data, is neve
   const report = reportOf([[single, [holding(1)]]]);
   const older = { ...report, entries: report.entries.map(({ data: _, ...entry }) => entry) };
   new ListReporter(buffer).end(mergeReports([{ name: "older", report: readSuiteReport(older) }]));
-  expect(buffer.text).toMatch(pattern`\? ${saying("data-unknown")} · ${held}`);
+  expect(buffer.text).toMatch(pattern`\? ${saying("data-unknown")} · ${saying("run-held")}`);
   expect(buffer.text).not.toMatch(saying("data-safe"));
 });
 

@@ -1,9 +1,10 @@
 import { h } from "preact";
-import { expect, test } from "vitest";
+import { assert, expect, test } from "vitest";
 import { HuntScreen } from "../../../report-ui/hunt/hunt-screen.tsx";
 import type { EntryRun } from "../../../report/entry-record.ts";
 import { say } from "../../../messages/render.ts";
 import type { HuntDetails } from "../../../report/hunt/hunt-schema.ts";
+import { isHunt } from "../../../report/hunt/hunt-summary.ts";
 import { readSuiteReport, type SuiteReport } from "../../../report/suite-report.ts";
 import { NOTHING_TESTED, type Tested } from "../../../runs/results/tested.ts";
 import { holding, losing, reportOf, single, violating } from "../../report/support/suite-reports.ts";
@@ -13,6 +14,7 @@ import { draw } from "../support/drawn.ts";
 const DETAILS: HuntDetails = {
   program: "store.mjs",
   findings: [],
+  hasEndedAtFinding: false,
   problems: [],
   tolerated: ["power-loss", "partition"],
   untried: [],
@@ -26,6 +28,7 @@ function huntOf(runs: EntryRun[], details: Partial<HuntDetails> = {}, changes: P
 }
 
 function read(report: SuiteReport, part: string, address = "#verdicts"): string[] {
+  assert(isHunt(report));
   return draw(h(HuntScreen, { report }), address)
     .all(part)
     .map(({ text }) => text);
@@ -70,7 +73,7 @@ test("the card of a crash without a message marks the values that it leaves out"
 
 test("the report of an older hunt shows its case as a finding, and does not count it as a run", () => {
   const lost = violating(2, { kind: "lost-write" });
-  const report = reportOf(
+  const stored = reportOf(
     [
       [{ ...single, case: "lost.json" }, [lost]],
       [single, [holding(1), lost]],
@@ -78,6 +81,7 @@ test("the report of an older hunt shows its case as a finding, and does not coun
     undefined,
     { suite: "hunt" },
   );
+  const report = readSuiteReport(stored);
   expect(read(report, "h1")[0]).toContain("1 finding in 2 runs");
   expect(read(report, ".hunt-card-title")).toEqual(["An acknowledged write was lost"]);
 });

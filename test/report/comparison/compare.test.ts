@@ -8,6 +8,7 @@ import { MILLISECOND } from "../../../host/time.ts";
 import { metricOf } from "../../../runs/metrics/catalogue.ts";
 import { Distribution } from "../../../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../../../runs/metrics/measure-run.ts";
+import { NOTHING_TESTED, type Tested } from "../../../runs/results/tested.ts";
 import { holding, reportOf, shared, single, violating } from "../support/suite-reports.ts";
 
 /** The metrics of a run, from values by name. */
@@ -37,12 +38,17 @@ const slow = metricsOf({
 });
 
 describe("a comparison", () => {
+  const tested: Tested = {
+    ...NOTHING_TESTED,
+    promises: [{ property: "linearizable", status: "judged", runs: 1 }],
+    operations: [{ op: "write", readOnly: false, attempted: 3, succeeded: 3, skipped: 0 }],
+  };
   const report = reportOf([
     [
       { ...single, listed: true },
       [
-        { ...holding(2), metrics: slow },
-        { ...holding(1), metrics: quick },
+        { ...holding(2), metrics: slow, tested },
+        { ...holding(1), metrics: quick, tested },
       ],
     ],
     [

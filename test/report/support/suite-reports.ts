@@ -37,7 +37,8 @@ export function holding(seed: number): EntryRun {
 }
 
 export function violating(seed: number, ...findings: EntryRun["findings"]): EntryRun {
-  return { ...holding(seed), data: { state: "broken", harms: [] }, verdict: "violated", findings };
+  const blamed = { broken: [], doubted: [] };
+  return { ...holding(seed), data: { state: "broken", harms: [] }, verdict: "violated", findings, blamed };
 }
 
 /** A run that keeps its promises and loses writes. */

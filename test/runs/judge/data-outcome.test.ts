@@ -65,7 +65,7 @@ describe("the state of a run", () => {
     const tally = new DataTally();
     tally.add(1, "", report.data);
     tally.add(2, "", { state: "allowed", harms: [{ harm: "wrong-answers", allowed: true }] });
-    expect(dataRows(tally.summary, 2, "en").map(({ text }) => text)).toEqual([
+    expect(dataRows(tally.summary, "en").map(({ text }) => text)).toEqual([
       say("en", "data-harm-allowed", { harm: say("en", "harm-wrong-answers") }),
       say("en", "data-harm-beyond", { harm: say("en", "harm-wrong-answers") }),
     ]);
