@@ -15,7 +15,7 @@ export interface ChecklistProgress {
 }
 
 /** A fault that never struck leaves the question of its plan open, even if the other faults have put the data at risk. */
-function isClearPass({ plan, run }: TriedPlan): boolean {
+function hasHeldAndBeenTested({ plan, run }: TriedPlan): boolean {
   const { verdict, data, faults, tested, idleFaults = [] } = run;
   const hasHeld = verdict === "holds" && data?.state !== "untested";
   // An action cannot succeed if the next fault is there to interrupt it.
@@ -27,7 +27,7 @@ function isClearPass({ plan, run }: TriedPlan): boolean {
 export function judgeItem(tried: TriedPlan): ItemResult {
   if (tried.run.verdict === "violated") return "failed";
   if (tried.run.verdict === "failed") return "unjudged";
-  if (!isClearPass(tried)) return "undecided";
+  if (!hasHeldAndBeenTested(tried)) return "undecided";
   return tried.plan.cluster.isLone === true ? "passed-alone" : "passed";
 }
 

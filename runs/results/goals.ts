@@ -19,8 +19,8 @@ export interface RunWithGoals {
   readonly applications?: readonly string[] | undefined;
   /** Whether a client's value was found on any disk; undefined if the run has not looked. */
   readonly seesValues?: boolean | undefined;
-  /** See `ProgramRun.judgeResults`. */
-  readonly results?: ReadonlyMap<string, boolean> | undefined;
+  /** See `ProgramRun.judgeUnknownOutcomes`. */
+  readonly hasFewUnknownOutcomes?: ReadonlyMap<string, boolean> | undefined;
 }
 
 /** Lists the goals that apply to a run, each with the count 1 if the run has reached it. */
@@ -37,7 +37,7 @@ export function countGoals(program: CompiledProgram, run: RunWithGoals): GoalCou
   return [
     ...(program.declaredFaults ?? []).map((kind) => goal("declared-faults", kind, injected.includes(kind))),
     ...topology.actions.map(({ name }) => goal("actions", name, performed.includes(name))),
-    ...[...(run.results ?? [])].map(([op, isClear]) => goal("results", op, isClear)),
+    ...[...(run.hasFewUnknownOutcomes ?? [])].map(([op, areFew]) => goal("results", op, areFew)),
     ...replicas.map((node) => goal("replicas", node, hasCompared)),
     ...(isCluster && program.lacksLeads === true ? [goal("elections", "leads", false)] : []),
     ...(seesValues === undefined ? [] : replicas.map((node) => goal("copies", node, seesValues))),

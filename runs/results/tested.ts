@@ -118,7 +118,7 @@ export interface OutsideCount {
  * - `replicas`: to compare the data of a node with that of another.
  * - `elections`: to aim faults at the elections of a cluster, which needs the named option of its adapter.
  * - `copies`: to find a client's value on the disk of the named node. Only a hunt looks for those.
- * - `results`: to get a result from most calls of the named operation, before any fault.
+ * - `results`: to have few unknown outcomes of the named operation, before any fault. Saved reports fix this name.
  */
 export const GOAL_KINDS = ["declared-faults", "actions", "replicas", "elections", "copies", "results"] as const;
 

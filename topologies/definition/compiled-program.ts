@@ -207,8 +207,8 @@ export interface ProgramRun {
   watchFaults(hasStruck: () => boolean): void;
   /** Returns what the program has reported about its assertions so far. */
   summarizeAssertions?(): AssertionsOfRun;
-  /** Says for each operation with enough calls before the first fault whether most of them gave a result. */
-  judgeResults?(): ReadonlyMap<string, boolean>;
+  /** Says for each operation with enough calls before the first fault whether few of them had an unknown outcome. */
+  judgeUnknownOutcomes?(): ReadonlyMap<string, boolean>;
   /** Called at the end of a recorded run. Traces where the programs wait that have long failed to listen or to answer. */
   traceHangs?(isRunning: (node: string) => boolean): void;
   /** Returns, as plain data, what outlives the restarts of nodes besides their disks; undefined if the program has shown a bug. */

@@ -132,7 +132,7 @@ export class ServerCluster extends ProgramCluster {
     for (const name of meaningfulErrors) this.adapterCheck.meaningfulErrors.add(name);
   }
 
-  judgeResults(): ReadonlyMap<string, boolean> {
+  judgeUnknownOutcomes(): ReadonlyMap<string, boolean> {
     return this.unknownOutcomes.judge();
   }
 

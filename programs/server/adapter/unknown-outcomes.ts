@@ -18,12 +18,12 @@ export class UnknownOutcomes {
     count.example = call.describe();
   }
 
-  /** Says for each operation whether most of its calls gave a result. Those with too few calls to tell are left out. */
+  /** Says for each operation whether few of its outcomes were unknown. Those with too few calls to tell are left out. */
   judge(): Map<string, boolean> {
     const judged = new Map<string, boolean>();
     for (const [op, { all, unknown }] of this.counts) {
-      const isClear = unknown < MANY.share * all;
-      if ((isClear ? all : unknown) >= MANY.count) judged.set(op, isClear);
+      const areFew = unknown < MANY.share * all;
+      if ((areFew ? all : unknown) >= MANY.count) judged.set(op, areFew);
     }
     return judged;
   }
