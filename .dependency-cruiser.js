@@ -237,7 +237,7 @@ export default {
     doNotFollow: { path: "node_modules|^examples/" },
     // These are programs under test, some of which import each other in a cycle on purpose, and designs that import the package.
     exclude: {
-      path: "^(test/programs/node/differential|test/loading/guard/mistakes|test/linux/redis-builds|test/linux/redis-table|cli/project/templates|bench/deployed|bench/mistakes|bench/stores|bench/ticks|bench/upgrades)/|small-store|^bench/protocols/[a-z-]+/(design|invariants|locks|messages|queue\\.ts)",
+      path: "^(test/programs/node/differential|test/loading/guard/mistakes|test/linux/redis-builds|test/linux/redis-table|cli/project/templates|bench/mistakes|bench/stores|bench/ticks)/|small-store|^bench/protocols/[a-z-]+/(design|invariants|locks|messages|queue\\.ts)",
     },
     skipAnalysisNotInRules: true,
     tsPreCompilationDeps: true,

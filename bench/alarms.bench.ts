@@ -5,8 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { CORRECT_DESIGNS } from "./alarms/correct-designs.ts";
 import { isChosen, readOptions, refuse } from "./options.ts";
-import { timeCommand } from "./time-command.ts";
-import { timeHunt } from "./time-hunt.ts";
+import { printDecisiveRun, timeHunt } from "./time-hunt.ts";
 
 const USAGE = `usage: npm run bench alarms -- [options]
   --seed S         the first seed of each hunt (default: a new one)
@@ -24,11 +23,9 @@ const chosen = Object.entries(CORRECT_DESIGNS).filter(([name]) => isChosen(name,
 if (chosen.length === 0 || !(Number(options.seconds) > 0)) refuse(USAGE);
 
 console.log(`seed ${options.seed}`);
-// The first start may bundle the sources, which must not be measured.
-timeCommand(".", ["--version"]);
 for (const [name, build] of chosen) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-alarm-"));
-  const { verdict, interrupted, runs, repeat, run, found, seconds } = timeHunt({
+  const hunt = timeHunt({
     title: name,
     root: ".",
     folder,
@@ -38,6 +35,7 @@ for (const [name, build] of chosen) {
     tries: 0,
     maxSeconds: Number(options.seconds),
   });
+  const { verdict, interrupted, runs, repeat, run, seconds } = hunt;
   const isQuiet = verdict === "nothing-found" || (interrupted && runs > 0 && run === undefined);
   console.log(
     `  ${name.padEnd(20)}${seconds.toFixed(0).padStart(5)} s  ${isQuiet ? "no alarm" : verdict} in ${runs} runs`,
@@ -46,7 +44,7 @@ for (const [name, build] of chosen) {
     rmSync(folder, { recursive: true });
     continue;
   }
-  if (run !== undefined) console.log(`    ${run.scenario}, seed ${run.seed}: ${found?.text ?? run.error ?? verdict}`);
+  printDecisiveRun(hunt);
   console.log(`    in ${folder}: ${repeat}`);
   process.exitCode = 1;
 }

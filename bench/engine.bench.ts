@@ -1,7 +1,6 @@
 import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { parseArgs } from "node:util";
 import { fileURLToPath } from "node:url";
 import { EngineProcess, type EngineRequest } from "./engine/engine-process.ts";
 import { type Figures, measureLarge } from "./engine/large-database.ts";
@@ -9,6 +8,7 @@ import { installPeers } from "./engine/peers.ts";
 import { BASELINE, CONTENDERS, ROWS, Runner } from "./engine/runner.ts";
 import type { WorkloadTiming } from "./engine/workloads.ts";
 import { median, rate } from "./measure.ts";
+import { readOptions, refuse } from "./options.ts";
 
 /**
  * Compares this engine with classic-level on a real disk, using the workloads of db_bench. The engines take turns
@@ -66,16 +66,13 @@ async function serve([name = "", directory = "", keys = "", durableWrites]: read
 }
 
 async function compare(): Promise<void> {
-  const { values } = parseArgs({
-    options: {
-      part: { type: "string" },
-      keys: { type: "string" },
-      rounds: { type: "string" },
-      only: { type: "string", default: "" },
-      engines: { type: "string", default: Object.keys(CONTENDERS).join(",") },
-      directory: { type: "string", default: join(root, "dist", "bench-databases") },
-      help: { type: "boolean", default: false },
-    },
+  const values = readOptions(USAGE, {
+    part: { type: "string" },
+    keys: { type: "string" },
+    rounds: { type: "string" },
+    only: { type: "string", default: "" },
+    engines: { type: "string", default: Object.keys(CONTENDERS).join(",") },
+    directory: { type: "string", default: join(root, "dist", "bench-databases") },
   });
   const engines = values.engines.split(",");
   const sizes = values.keys?.split(",").map(Number);
@@ -86,11 +83,7 @@ async function compare(): Promise<void> {
     !/^[1-9]\d*$/.test(values.rounds ?? "1") ||
     engines.some((name) => !(name in CONTENDERS)) ||
     sizes?.some((size) => !Number.isSafeInteger(size) || size < 1_000) === true;
-  if (values.help || bad) {
-    console.log(USAGE);
-    process.exitCode = values.help ? 0 : 254;
-    return;
-  }
+  if (bad) refuse(USAGE);
   if (engines.some((name) => name !== "faultline")) installPeers(benchFolder);
   mkdirSync(values.directory, { recursive: true });
   const directory = mkdtempSync(join(values.directory, "run-"));

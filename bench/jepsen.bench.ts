@@ -4,7 +4,6 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { isChosen, readOptions, refuse } from "./options.ts";
-import { timeCommand } from "./time-command.ts";
 import { timeHunt, type TimedHunt } from "./time-hunt.ts";
 
 const EXAMPLES = "examples/jepsen";
@@ -70,8 +69,6 @@ const chosen = all.filter(({ design }) => isChosen(design, options.only));
 if (chosen.length === 0 || !(Number(options.seconds) > 0)) refuse(USAGE);
 for (const system of new Set(chosen.map(({ design }) => dirname(design))))
   execFileSync("sh", [join(EXAMPLES, system, "prepare.sh")], { stdio: ["ignore", "ignore", "inherit"] });
-// The first start may bundle the sources, which must not be measured.
-timeCommand(".", ["--version"]);
 const reproduced = chosen.filter(reproduce).length;
 console.log(`${reproduced} of ${chosen.length} analyses were reproduced`);
 if (reproduced < chosen.length) process.exitCode = 1;

@@ -11,7 +11,7 @@ import { isOwnDesign } from "../topologies/definition/family.ts";
 import type { SearchResult } from "./search/searcher.ts";
 import { startSearcher, type Searcher } from "./search/start-searcher.ts";
 import { CORRECT, FLAWED, type Target } from "./search/targets.ts";
-import { timeCommand } from "./time-command.ts";
+import { bundleSources } from "./time-command.ts";
 
 const groupOf = ({ name }: Target): string => name.slice(0, name.indexOf("/") + 1);
 
@@ -75,14 +75,9 @@ async function searchTarget(target: Target, searcher: Searcher): Promise<SearchR
 /** Each group gets a new process, so that its speed does not depend on the code that V8 compiled for other groups. */
 async function searchGroup(group: string, targets: readonly Target[]): Promise<void> {
   const results: SearchResult[] = [];
-  let shared: Searcher | undefined;
-  for (const target of targets) {
-    const own = target.change && (await startSearcher(options.checkout, target.change));
-    const searcher = own ?? (shared ??= await startSearcher(options.checkout));
-    results.push(...(await searchTarget(target, searcher)));
-    own?.stop();
-  }
-  shared?.stop();
+  const searcher = await startSearcher(options.checkout);
+  for (const target of targets) results.push(...(await searchTarget(target, searcher)));
+  searcher.stop();
   const outcomes = results.flatMap(({ ended }) => ended?.outcome ?? []);
   const found = outcomes.filter((outcome) => outcome === "found").length;
   console.log(`${group} ${found} of ${results.length} searches had a finding\n`);
@@ -95,9 +90,8 @@ if (seeds.some((seed, place) => seeds.slice(0, place).some((other) => Math.abs(s
   refuse(`the first seeds must be at least ${limits.runs} apart`);
 const chosen = (options.correct ? CORRECT : FLAWED).filter(({ name }) => isChosen(name, options.only));
 if (chosen.length === 0) refuse(`no name begins with ${options.only}\n${USAGE}`);
-// Models import the checkout's library, which its command line bundles again if a source has changed.
-if (chosen.some((target) => !["bugs/", "designs/"].includes(groupOf(target))))
-  timeCommand(options.checkout, ["--version"]);
+// Models import the checkout's library.
+bundleSources(options.checkout);
 for (const group of new Set(chosen.map(groupOf))) {
   const targets = chosen.filter((target) => groupOf(target) === group);
   await searchGroup(group, targets);

@@ -4,8 +4,7 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { isChosen, readOptions, refuse } from "./options.ts";
-import { timeCommand } from "./time-command.ts";
-import { timeHunt } from "./time-hunt.ts";
+import { printDecisiveRun, timeHunt } from "./time-hunt.ts";
 
 const STORES = "bench/stores";
 /** The right verdict of a hunt, by the folder of the store. */
@@ -30,9 +29,9 @@ function huntStore(name: string): string {
   execFileSync("cc", ["-O1", join(STORES, `${name}.c`), "-o", join(folder, "store")]);
   cpSync(join(STORES, "design.mjs"), join(folder, "design.mjs"));
   const hunt = timeHunt({ title: name, root: checkout, folder, design: "./design.mjs", seed, runs, tries: 0 });
-  const { verdict, run, found, seconds } = hunt;
+  const { verdict, seconds } = hunt;
   console.log(`  ${name.padEnd(26)}${seconds.toFixed(0).padStart(4)} s  ${verdict} in ${hunt.runs} runs`);
-  if (run !== undefined) console.log(`    ${run.scenario}, seed ${run.seed}: ${found?.text ?? run.error ?? verdict}`);
+  printDecisiveRun(hunt);
   rmSync(folder, { recursive: true });
   return verdict;
 }
@@ -43,8 +42,6 @@ const stores = Object.entries(VERDICTS)
   )
   .filter(({ name }) => isChosen(name, only));
 if (stores.length === 0) refuse(USAGE);
-// The first start may bundle the sources, which must not be measured.
-timeCommand(checkout, ["--version"]);
 let right = 0;
 for (const { name, verdict } of stores) if (huntStore(name) === verdict) right++;
 console.log(`${right} of ${stores.length} stores got the right verdict`);

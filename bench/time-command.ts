@@ -54,3 +54,8 @@ export function timeCommand(
   });
   return { status, stdout, stderr, seconds: status === null ? NaN : Number(output[3]) };
 }
+
+/** Starts the command line of a checkout, which bundles itself and the library again if a source has changed. */
+export function bundleSources(root: string): void {
+  timeCommand(root, ["--version"]);
+}

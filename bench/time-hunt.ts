@@ -1,5 +1,5 @@
 import { refuse } from "./options.ts";
-import { timeCommand } from "./time-command.ts";
+import { bundleSources, timeCommand } from "./time-command.ts";
 
 /** The processor time ends a hunt long before this many runs. */
 const MAX_RUNS = "100000";
@@ -41,10 +41,17 @@ export function timeHunt(hunt: HuntToTime): TimedHunt {
   const { title, root, folder, design, seed, runs = MAX_RUNS, tries, maxSeconds, untilCaseIn } = hunt;
   const words = ["hunt", design, "--seed", seed, "--runs", runs, "--tries", String(tries), "--workers", "1", "--json"];
   if (untilCaseIn !== undefined) words.push("--cases", untilCaseIn);
+  // The time for bundling must not count.
+  bundleSources(root);
   const { status, stdout, stderr, seconds } = timeCommand(root, words, folder, {
     maxSeconds,
     untilFolder: untilCaseIn,
   });
   if (status === null || stdout === "") refuse(`${title}: ${stderr.trim()}`);
   return { ...(JSON.parse(stdout) as Omit<TimedHunt, "seconds">), seconds };
+}
+
+/** Prints the run that has decided a hunt, if there is one. */
+export function printDecisiveRun({ verdict, run, found }: TimedHunt): void {
+  if (run !== undefined) console.log(`    ${run.scenario}, seed ${run.seed}: ${found?.text ?? run.error ?? verdict}`);
 }

@@ -1,6 +1,6 @@
 /**
  * The process that makes one hunt for the benchmark `mistakes`, in the folder of a server. It is bundled with the sources of
- * any checkout, so it may use only what version 1.6.0 has too.
+ * any checkout, so it may use only what the version that it is compared with has too.
  */
 import { copyFileSync, existsSync, readFileSync } from "node:fs";
 import { huntDesign } from "../../hunt/hunt-design.ts";

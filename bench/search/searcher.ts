@@ -1,6 +1,6 @@
 /**
  * The process that searches for the benchmark `search`. It is bundled with the sources of any checkout, so it may use only
- * what the released versions have too. It leaves out the shrinking and the story, which often take longer than the search.
+ * what the version that it is compared with has too. It leaves out the shrinking and the story, which often take longer than the search.
  */
 import { runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";

@@ -4,15 +4,7 @@ import { once } from "node:events";
 import { rmSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { build, type Plugin } from "vite";
-import { applyReplacements, type Replacement } from "../flaws/designs.ts";
 import type { SearchJob, SearchResult } from "./searcher.ts";
-
-/** Changes to one source file of Faultline. */
-export interface SourceChange {
-  /** From the root of the checkout. */
-  readonly file: string;
-  readonly changes: readonly Replacement[];
-}
 
 export interface Searcher {
   search(job: SearchJob): Promise<SearchResult>;
@@ -24,8 +16,8 @@ const BENCH = resolve("bench");
 /** The command line sets the same option of V8. */
 export const NODE_OPTIONS = ["--max-inlined-bytecode-size-cumulative=300"];
 
-/** Takes all sources outside `bench/` from a checkout, and changes one of them in memory. */
-export function takeSources(checkout: string, change?: SourceChange): Plugin {
+/** Takes all sources outside `bench/` from a checkout. */
+export function takeSources(checkout: string): Plugin {
   return {
     name: "take-sources",
     enforce: "pre",
@@ -34,15 +26,11 @@ export function takeSources(checkout: string, change?: SourceChange): Plugin {
       const path = resolve(dirname(importer), source);
       return path.startsWith(BENCH) ? path : join(checkout, relative(".", path));
     },
-    transform(code, id) {
-      const isChanged = change !== undefined && id === join(checkout, change.file);
-      return isChanged ? applyReplacements(change.file, code, change.changes) : undefined;
-    },
   };
 }
 
 /** Bundles `searcher.ts` with the sources of a checkout, and starts it. Models need the checkout's built library. */
-export async function startSearcher(checkout: string, change?: SourceChange): Promise<Searcher> {
+export async function startSearcher(checkout: string): Promise<Searcher> {
   const root = resolve(checkout);
   // The loader of models takes code for Faultline's own only if it lies in the folder of the library's code.
   const outDir = join(root, "dist", "cli");
@@ -52,7 +40,7 @@ export async function startSearcher(checkout: string, change?: SourceChange): Pr
     logLevel: "error",
     root,
     define: { __FAULTLINE_BUILD__: JSON.stringify("bench") },
-    plugins: [takeSources(root, change)],
+    plugins: [takeSources(root)],
     build: {
       ssr: join(BENCH, "search", "searcher.ts"),
       outDir,

@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { modeOf } from "../../topologies/definition/family.ts";
-import { DESIGN_FLAWS } from "../design-flaws/flaws.ts";
 import { changeSource, DESIGNS, type DesignName, type Replacement } from "../flaws/designs.ts";
 import { FLAWS } from "../flaws/flaws.ts";
 import { TUNED_STORAGE_FLAWS, UNSEEN_STORAGE_FLAWS } from "../flaws/storage-flaws.ts";
@@ -12,7 +11,6 @@ import { plantFlaw } from "../protocols/plant-flaw.ts";
 import type { Protocol, ProtocolFlaw } from "../protocols/protocol.ts";
 import { PROTOCOLS } from "../protocols/protocols.ts";
 import type { SearchJob } from "./searcher.ts";
-import type { SourceChange } from "./start-searcher.ts";
 
 /** The main modes of each design. */
 const BUILT_IN_DESIGNS = [
@@ -30,7 +28,6 @@ export interface Target {
   readonly name: string;
   /** Returns what to search, after it has written the files of a model into an empty folder. */
   prepare(folder: string): Pick<SearchJob, "design" | "correct" | "without">;
-  readonly change?: SourceChange;
 }
 
 function writeModel(folder: string, design: DesignName, changes: readonly Replacement[]): string {
@@ -56,11 +53,6 @@ export const FLAWED: readonly Target[] = [
       correct: healthy?.id ?? modeOf(topology.id),
       without: listVariants(hunt.scenario),
     }),
-  })),
-  ...DESIGN_FLAWS.map((flaw) => ({
-    name: `designs/${flaw.name}`,
-    prepare: () => ({ design: flaw.design }),
-    change: flaw,
   })),
   ...PROTOCOLS.flatMap((protocol) =>
     protocol.flaws.map((flaw) => ({
