@@ -1,4 +1,5 @@
 import { isTooDeep, TOO_DEEP } from "../checkers/text/nesting.ts";
+import { msg } from "../host/text/translatable.ts";
 import { text, type Sentence, type Text } from "../terminal/usage-error.ts";
 import { fileError, type FileKind } from "./read-text-file.ts";
 import { findRepeatedKey } from "./repeated-key.ts";
@@ -20,6 +21,7 @@ export function parseJsonFile(
   content: string,
   { json5, hints = [] }: JsonOptions = {},
 ): unknown {
+  if (content.trim() === "") throw fileError(what, path, msg`the file is empty`, ...hints);
   let value: unknown;
   try {
     value = (json5 ?? JSON).parse(content);

@@ -59,7 +59,9 @@ export async function loadSuite(path: string): Promise<OwnEntry[]> {
     const isUnknown = issue.expected === "never";
     const reason = isUnknown
       ? text("suite-unknown-field", { place })
-      : text("report-field", { place, expected: issue.expected ?? "–", received: issue.received });
+      : issue.received === "undefined"
+        ? text("scenario-missing", { place })
+        : text("report-field", { place, expected: issue.expected ?? issue.type, received: issue.received });
     throw fileError(
       "suite",
       path,
