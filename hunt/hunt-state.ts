@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { count } from "../report/schema-parts.ts";
 import { entrySchema } from "../report/entry-schema.ts";
 import { namedFinding } from "../report/hunt/hunt-schema.ts";
+import { migratePlan } from "../runs/plans/migrate-plan.ts";
 import { planSchema } from "../runs/plans/plan-schema.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 
@@ -13,7 +14,11 @@ const triedItem = v.strictObject({
   result: v.exactOptional(v.picklist(["passed", "passed-alone", "failed", "undecided", "unjudged"])),
 });
 
-const plan = v.custom<Plan>((given) => v.is(planSchema, given));
+const plan = v.pipe(
+  v.unknown(),
+  v.transform(migratePlan),
+  v.custom<Plan>((given) => v.is(planSchema, given)),
+);
 
 const earlierFinding = v.strictObject({
   /** Missing if it comes from a file of version 1. */

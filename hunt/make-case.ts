@@ -11,7 +11,7 @@ import { build } from "../files/build.ts";
 import { isScenarioModule } from "../loading/scenario-word.ts";
 import { placeOfCrash } from "../loading/thrown-at.ts";
 import { callLocatorOf } from "../loading/user-frames.ts";
-import { CASE_SCHEMA, findShown, LATEST_RULES, showsOf, withRules, type Case } from "../runs/plans/case.ts";
+import { CASE_SCHEMA, findShown, showsOf, type Case } from "../runs/plans/case.ts";
 import { identityOf, isSameFinding, type FindingIdentity } from "../runs/judge/naming/finding-identity.ts";
 import { findRarestNeed, type FindingNeed } from "../runs/faults/needs.ts";
 import type { JudgedHarm } from "../runs/judge/data-outcome.ts";
@@ -150,7 +150,7 @@ export function caseOfRun(run: CaseRun): Case {
     ...(isScenarioModule(scenarioWord) && { scenarioFile: scenarioWord }),
     ...(idleFaults.length > 0 && { idleFaults }),
     fingerprint,
-    plan: { ...(program ? withRules(fixStart(plan, run.beganPrepared), LATEST_RULES) : plan), topology: designWord },
+    plan: { ...(program ? fixStart(plan, run.beganPrepared) : plan), topology: designWord },
   };
 }
 

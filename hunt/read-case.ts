@@ -18,6 +18,7 @@ import { isOwnDesign } from "../topologies/definition/family.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { expandDesignName } from "../scenarios/definition/short-names.ts";
 import { withoutChanges } from "../topologies/definition/variant-name.ts";
+import { nameFromAdapter } from "./case-folders.ts";
 
 export const JSON_FILE = /\.json$/i;
 
@@ -63,10 +64,15 @@ export async function loadCase(path: string, other?: string): Promise<LoadedCase
     // Also accept the actions of built-in designs, because the plan may come from a scenario for several designs.
     checkActions(path, plan, [design], [...topologies.values()]);
     const scenarioWord = saved?.scenarioFile === undefined ? saved?.plan.scenario : findAgain(saved.scenarioFile, path);
-    return { saved, plan, design, scenarioWord };
+    return { saved: saved && withRelativeFolders(saved, topology), plan, design, scenarioWord };
   } catch (error) {
     throw asFileError(path, error);
   }
+}
+
+/** Older cases name the project's folders by their absolute paths. */
+function withRelativeFolders(saved: Case, designWord: string): Case {
+  return saved.folders === undefined ? saved : { ...saved, folders: nameFromAdapter(saved.folders, designWord) };
 }
 
 /** Returns the design that a case or plan names, without loading that design. @throws UsageError */

@@ -63,10 +63,6 @@ export interface Placement {
   readonly mount: "local" | "shared";
   /** The folder in which the program sees that disk. */
   readonly mountPoint: string;
-  /** See `ClusterConfig.timeWait`. */
-  readonly timeWait?: boolean | undefined;
-  /** See `ClusterConfig.nativeRules`. */
-  readonly nativeRules?: 1 | 2 | 3 | undefined;
 }
 
 /** Starts the processes of a program during one run. */

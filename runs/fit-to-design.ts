@@ -20,10 +20,7 @@ import { fitToTransactions } from "./workloads/fit-transactions.ts";
  */
 export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpened = false): Scenario {
   const fitted = withGracefulStops(fitToOperations(withoutBuiltInTuning(scenario, design), design), design);
-  const ofServer = withOperator(
-    withKeptConnections(withPresentTargets(withHangUps(fitted, design), design), design),
-    design,
-  );
+  const ofServer = withOperator(withKeptConnections(withHangUps(fitted, design), design), design);
   const withFaults = withCachedPages(withLinuxTransfers(withAnotherMachine(ofServer, design), design), design);
   const withSettings = withDrawnSettings(withFaults, design, design.opensEngine ?? wasEngineOpened);
   return withPreparedDisks(withSettings, design, scenario.drawsSettings === true);
@@ -32,28 +29,6 @@ export function fitToDesign(scenario: Scenario, design: Topology, wasEngineOpene
 /** Gives the clients of a scenario the design's workload, or its transactions. */
 export function fitToOperations(scenario: Scenario, design: Topology): Scenario {
   return fitToTransactions(fitToWorkload(scenario, design), design);
-}
-
-/**
- * Servers rename files that they go on writing, and a fault must be able to tell those from temporary files. It must also
- * tell replicas from a coordinator. If clients ask only one node, however, the replicas are among the others.
- */
-function withPresentTargets(scenario: Scenario, design: Topology): Scenario {
-  const program = realProgramOf(design);
-  if (program === undefined) return scenario;
-  const rules = {
-    followsRenames: true,
-    followsReboots: true,
-    ...((program.clientNodes?.length ?? 0) > 1 && { followsClients: true }),
-  };
-  return {
-    ...scenario,
-    plan(random, seed) {
-      const plan = scenario.plan(random, seed);
-      // A scenario that returns a saved plan must strike the calls and nodes that this plan has struck.
-      return "schema" in plan ? plan : { ...plan, cluster: { ...rules, ...plan.cluster } };
-    },
-  };
 }
 
 /** Real clients keep their connections, which also saves many system calls. The other plans test accepting and closing. */

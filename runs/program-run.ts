@@ -29,7 +29,8 @@ export async function withProgram<Result>(
   const unopened = realProgramOf(topology);
   if (unopened === undefined) return use(topology);
   const program = await unopened.open(config);
-  const asked = config.followsClients === true ? unopened.clientNodes : undefined;
+  // A fault must tell replicas from a coordinator. If clients ask only one node, however, the replicas are among the others.
+  const asked = (unopened.clientNodes?.length ?? 0) > 1 ? unopened.clientNodes : undefined;
   const roles = topology.roles.map((rule): RoleRule => ({
     ...rule,
     holders(nodes) {

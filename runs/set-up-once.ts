@@ -67,9 +67,9 @@ export async function findPreparedDisks(
 }
 
 function planSetUp(design: Topology, { topology, cluster }: Plan): Plan {
-  const { replicas, build = "new", timeWait = true, nativeRules = 3, trial = 2, isLone = false } = cluster;
+  const { replicas, build = "new", isLone = false } = cluster;
   const settings = resolveSettings(cluster, design.settings ?? {});
-  const config: ClusterConfig = { replicas, engine: {}, settings, build, timeWait, nativeRules, trial, isLone };
+  const config: ClusterConfig = { replicas, engine: {}, settings, build, isLone };
   return {
     schema: PLAN_SCHEMA,
     scenario: "set-up",

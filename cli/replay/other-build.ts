@@ -39,9 +39,8 @@ export function describeOtherProgram(saved: Case, plan: Plan, err: Terminal): st
   const notes = program === hash ? [] : [err.say("wasi-other-program", { saved: program, hash })];
   const changed = Object.keys({ ...before, ...libraries }).filter((name) => before[name] !== libraries[name]);
   if (changed.length > 0) notes.push(err.say("linux-other-libraries", { names: changed.join(", ") }));
-  // Older cases name the project's folders by their absolute paths.
-  const rename = (hashes = {}): typeof libraries => nameFromAdapter(hashes, plan.topology);
-  const differing = folders === undefined ? [] : listChangedFolders(rename(folders), rename(now.folders));
+  const differing =
+    folders === undefined ? [] : listChangedFolders(folders, nameFromAdapter(now.folders, plan.topology));
   if (differing.length > 0) notes.push(err.say("folder-other-content", { names: differing.join(", ") }));
   for (const [option, savedHash] of Object.entries(otherPrograms))
     if (now.otherPrograms[option] !== savedHash) notes.push(err.say("wasi-other-program-of", { option }));

@@ -43,8 +43,6 @@ export interface LinuxProgram extends LinkedProgram, ProgramFiles {
   readonly firstArgs?: readonly string[];
   /** As whom it starts. Default: the machine's only ordinary user. */
   readonly user?: Pick<RootUser, "id" | "groupId">;
-  /** Whether the run is that of an older case; see `ClusterConfig.nativeRules`. */
-  readonly isLegacyCase?: boolean;
 }
 
 /** The name under which shim/hooks.c is among the libraries. */

@@ -47,9 +47,8 @@ export function loadLinuxProgram(
     hasDatagrams: true,
     interleaves: true,
     open(placement, slots) {
-      const isLegacyCase = placement.nativeRules === 1;
-      const language = known.language ?? recogniseGo(executable, isLegacyCase);
-      return open({ ...hooked, ...files, ...known, language, isLegacyCase }, supervisor, placement, slots);
+      const language = known.language ?? recogniseGo(executable);
+      return open({ ...hooked, ...files, ...known, language }, supervisor, placement, slots);
     },
   };
 }
@@ -108,7 +107,7 @@ export function loadInterpretedProgram(interpret: (use: ProgramUse) => Interpret
     modules: sources ?? [],
     isScript: sources !== undefined,
     open(placement, slots) {
-      if (withCache === undefined || (placement.nativeRules ?? 3) < 3) return interpreter.open(placement, slots);
+      if (withCache === undefined) return interpreter.open(placement, slots);
       faster ??= loadLinuxProgram(executable, [...folders, withCache.file], { language: withCache.language });
       return faster.open(placement, slots);
     },

@@ -9,8 +9,6 @@ export interface MappedRange {
   readonly address: number;
   readonly offset: number;
   readonly length: number;
-  /** Whether the program's memory gets the content in another way, so that only the reads of the disk remain. */
-  readonly skipsCopy?: boolean;
 }
 
 interface Mapping extends MappedRange {
@@ -21,7 +19,7 @@ interface Mapping extends MappedRange {
 
 /**
  * The read-only mappings of one program. WebAssembly has no page faults, so a mapping is a copy of its file, to which
- * every change is applied. A native program uses them only on a shared disk, and in older cases.
+ * every change is applied. A native program uses them only on a shared disk.
  *
  * Methods throw ProgramStopped if more than `MAX_MAPPED` of a file would have to be shown.
  */
@@ -100,7 +98,7 @@ export class FileMappings {
     this.resize(mapping, Math.max(mapping.size, position + bytes.length));
     const from = Math.max(position, offset);
     const to = Math.min(position + bytes.length, offset + length);
-    if (from >= to || mapping.skipsCopy === true) return;
+    if (from >= to) return;
     this.notify({ kind: "copy", address: address + from - offset, bytes: bytes.slice(from - position, to - position) });
   }
 
@@ -110,7 +108,6 @@ export class FileMappings {
     const before = Math.min(mapping.size - offset, length);
     const after = Math.max(0, Math.min(size - offset, length));
     mapping.size = size;
-    if (mapping.skipsCopy === true) return;
     if (after > MAX_MAPPED)
       throw new ProgramStopped(`has mapped a file of more than ${MAX_MAPPED / MEBIBYTE} MiB; configure smaller files`);
     if (after < before) this.notify({ kind: "clear", address: address + after, length: before - after });

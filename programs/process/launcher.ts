@@ -11,11 +11,11 @@ export function createLauncher(
   placement: Placement,
   runners: ReadonlyMap<string, Runner>,
 ): Launcher {
-  const { nodes, mount, mountPoint, timeWait = true } = placement;
+  const { nodes, mount, mountPoint } = placement;
   return {
     createProcess(host, listener, slot = host.name) {
       const runner = runners.get(slot) as Runner;
-      const setting = { ...frontEnd, runner, timeWait, mount, mountPoint, hosts: nodes };
+      const setting = { ...frontEnd, runner, mount, mountPoint, hosts: nodes };
       return new GuestProcess(host, host.fs(mount), listener, setting);
     },
     async close() {

@@ -26,7 +26,6 @@ import type { Call, FileCall, Launch, Notice, Order, Reply, Request, Result, Run
 export interface Setting
   extends Pick<Launch, "module" | "mount" | "mountPoint" | "hosts">, Pick<TreeLayout, "isDiskAlsoRoot" | "hostTree"> {
   readonly runner: Runner;
-  readonly timeWait: boolean;
 }
 
 /** A program may ask to sleep for centuries, which a timer cannot hold. It goes back to sleep if it wakes early. */
@@ -192,7 +191,7 @@ export class GuestProcess implements ProgramProcess {
     if (call.kind === "random") return this.drawBytes(call.length);
     if (call.kind === "process-id") return { value: takeFirstProcessId(processIds, this.host.random("process id")) };
     if (call.kind === "listen" || call.kind === "connect") return openSocket(sockets, call);
-    if (call.kind === "held-ports" && this.setting.timeWait) return { value: sockets.heldPorts };
+    if (call.kind === "held-ports") return { value: sockets.heldPorts };
     if (call.kind === "recovered") this.listener.recovered?.(call);
     return {};
   }

@@ -28,8 +28,6 @@ export interface ClusterSettings extends Placement {
   /** Called after a run with a change and a restart in which the program wrote no file. A longer run might show it saving. */
   readonly onMemoryLost: () => void;
   readonly gracefulStop?: GracefulStop | undefined;
-  /** See `ClusterConfig.followsReboots`. */
-  readonly followsReboots?: boolean | undefined;
 }
 
 /** What the nodes of one run share, and what outlives their restarts. No program can see it. */

@@ -192,8 +192,7 @@ export function createProgramDesign(
   async function open(config: ClusterConfig): Promise<ProgramRun> {
     const ids = listNodes(config);
     const primary = clients === "first" || ids.length === 1 ? ids[0] : undefined;
-    const { timeWait, nativeRules, followsReboots } = config;
-    const placement = { nodes: ids, mount: mounted, mountPoint, timeWait, nativeRules, followsReboots } as const;
+    const placement = { nodes: ids, mount: mounted, mountPoint } as const;
     const values = resolveSettings(config, fields.settings ?? {});
     const programs = new RunPrograms(program, others);
     const askedIds = clientNodes?.filter((id) => ids.includes(id)) ?? ids;

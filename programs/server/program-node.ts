@@ -126,7 +126,7 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     this.shared.settings.secrets.addFrom(given);
     if (this.shared.settings.programs.hasSeveral)
       trace(this.host, { kind: build === undefined ? "program-started" : `${build}-build-started`, program });
-    if (this.shared.settings.followsReboots === true && given.processIds) given.processIds.reboots = this.host.reboots;
+    if (given.processIds) given.processIds.reboots = this.host.reboots;
     this.host.spawn("program", () => this.stopOnMisuse(this.runProgram(given)));
   }
 

@@ -11,7 +11,7 @@ const MAX_BYTES = 512 * 1024 * 1024;
 
 const between = (min: number, max: number) => v.pipe(whole, v.minValue(min), v.maxValue(max));
 
-const MAX_SITES = 1_000;
+export const MAX_SITES = 1_000;
 const places = v.exactOptional(v.pipe(v.array(natural), v.readonly()));
 const siteSchema = v.strictObject({
   network: networkSchema,
@@ -51,18 +51,6 @@ export const loadSchema = v.strictObject({
     }),
   ),
 });
-
-const withZonesSchema = v.looseObject({
-  load: v.looseObject({ zones: v.strictObject({ count: between(1, MAX_SITES), network: networkSchema }) }),
-});
-
-/** Converts the `load.zones` of a stored or drawn plan into sites. Returns any other input as it is. */
-export function withZonesAsSites(plan: unknown): unknown {
-  if (!v.is(withZonesSchema, plan)) return plan;
-  const { zones, ...load } = plan.load;
-  const sites = Array.from({ length: zones.count }, () => ({ network: zones.network }));
-  return { ...plan, load: { ...load, sites } };
-}
 
 /**
  * Checks the limits that depend on several fields of a load.

@@ -23,12 +23,6 @@ import {
 /** Format version of {@link Case}. */
 export const CASE_SCHEMA = 1;
 
-/** The rules for programs that have changed between releases. A case names them, so that it keeps its finding. */
-type ProgramRules = Required<Pick<Plan["cluster"], "trial" | "timeWait" | "nativeRules" | "followsAims">>;
-/** The rules of a plan that names none. */
-export const LATEST_RULES: ProgramRules = { trial: 2, timeWait: true, nativeRules: 3, followsAims: true };
-/** The rules of the releases that did not name them yet. */
-const FIRST_RULES: ProgramRules = { trial: 1, timeWait: false, nativeRules: 1, followsAims: false };
 /** In older cases, the error of a crash in a first start ends with this advice. */
 const FORMER_ADVICE = / \(check the adapter's .*/;
 
@@ -48,7 +42,7 @@ export interface Case {
   readonly libraries?: Readonly<Record<string, string>>;
   /**
    * The hashes of host folders, by the paths at which the program finds them, and of disk images, by their options. A
-   * path inside the project is relative to the adapter's folder, except in older cases.
+   * path inside the project is relative to the adapter's folder.
    */
   readonly folders?: Readonly<Record<string, string>>;
   /** The hashes of the further programs of a server, by the options that name them, such as "upgradeFrom". */
@@ -75,6 +69,11 @@ export interface Case {
 }
 
 const contentHash = v.pipe(v.string(), v.hexadecimal(), v.maxLength(100));
+const detailSchema = v.pipe(
+  v.string(),
+  v.maxLength(MAX_DETAIL_LENGTH),
+  v.transform((error) => error.replace(FORMER_ADVICE, "")),
+);
 
 export const caseSchema = v.strictObject({
   schema: v.literal(CASE_SCHEMA),
@@ -89,7 +88,7 @@ export const caseSchema = v.strictObject({
     finding: v.picklist(FINDING_KINDS),
     name: v.exactOptional(v.picklist([...FINDING_KINDS, ...OTHER_FINDING_NAMES])),
     claim: v.exactOptional(v.pipe(v.string(), v.maxLength(100))),
-    detail: v.exactOptional(v.pipe(v.string(), v.maxLength(MAX_DETAIL_LENGTH))),
+    detail: v.exactOptional(detailSchema),
     stack: v.exactOptional(v.pipe(v.array(v.pipe(v.string(), v.maxLength(MAX_NAME_LENGTH))), v.minLength(1))),
     line: v.exactOptional(natural),
     build: v.exactOptional(v.literal("old")),
@@ -112,13 +111,7 @@ export function parseCase(input: unknown): Case {
     const issue = result.issues.find(({ expected }) => expected === "never") ?? result.issues[0];
     throw new PlanShapeError(`not a case: ${describeIssue(issue)}`, mismatchOf(issue));
   }
-  const plan = parsePlan(result.output.plan);
-  return { ...result.output, plan: result.output.program === undefined ? plan : withRules(plan, FIRST_RULES) };
-}
-
-/** Returns a plan that names the rules for its program. It keeps those that it has. */
-export function withRules(plan: Plan, rules: ProgramRules): Plan {
-  return { ...plan, cluster: { ...rules, ...plan.cluster } };
+  return { ...result.output, plan: parsePlan(result.output.plan) };
 }
 
 /** Returns the finding of a run for which a case was saved; undefined if the run does not have it. */
@@ -129,8 +122,7 @@ export function findShown(findings: readonly Finding[], shows: Case["shows"]): F
 }
 
 export function identityShown({ finding: kind, ...rest }: Case["shows"]): FindingIdentity {
-  const detail = rest.detail?.replace(FORMER_ADVICE, "");
-  return { kind, ...rest, ...(detail !== undefined && { detail }), isSaved: true };
+  return { kind, ...rest, isSaved: true };
 }
 
 /** Returns what a case says of its finding. */

@@ -1,5 +1,5 @@
 import { NamedStream } from "../../sim/random.ts";
-import { withZonesAsSites } from "../load/load-schema.ts";
+import { migratePlan } from "./migrate-plan.ts";
 import { PLAN_SCHEMA, type Plan } from "./plan.ts";
 import type { Scenario } from "../scenario.ts";
 
@@ -14,8 +14,8 @@ export function drawPlan(scenario: Scenario, topology: string, seed: number): Pl
   const plan: Plan = { schema: PLAN_SCHEMA, scenario: scenario.name, ...asked, faults: [], ...drawn, ...asked };
   // Copy it, as if it came from a file: an object that a scenario uses twice must become two, or shrinking would remove
   // both.
-  if (scenario.createsSteps !== true) return copyOf(withZonesAsSites(plan)) as Plan;
-  return { ...(copyOf({ ...plan, clients: [] }) as Plan), clients: plan.clients };
+  if (scenario.createsSteps !== true) return copyOf(migratePlan(plan)) as Plan;
+  return { ...(copyOf(migratePlan({ ...plan, clients: [] })) as Plan), clients: plan.clients };
 }
 
 /** Does the same as JSON.parse(JSON.stringify(value)), but takes less time and memory. */

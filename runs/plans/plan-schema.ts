@@ -10,8 +10,9 @@ import { FAULTS } from "../faults/fault-table.ts";
 import { MOMENT_KINDS } from "../faults/moment.ts";
 import type { Step } from "../faults/trigger.ts";
 import { diskSchema, networkSchema, objectStoreSchema, processorsSchema } from "./hardware-schema.ts";
-import { loadSchema, withZonesAsSites } from "../load/load-schema.ts";
+import { loadSchema } from "../load/load-schema.ts";
 import { VERIFIER } from "./machine-names.ts";
+import { migratePlan } from "./migrate-plan.ts";
 import { SHARD_CHANGES } from "../shard-changes.ts";
 import { inconsistencies } from "./plan-consistency.ts";
 import { PLAN_SCHEMA, WORKLOAD_KINDS, type Plan, type PlannedOperation } from "./plan.ts";
@@ -185,13 +186,6 @@ export const planSchema = v.strictObject({
     keepsConnections: v.exactOptional(v.boolean()),
     hangsUp: v.exactOptional(v.boolean()),
     isLone: v.exactOptional(v.boolean()),
-    followsRenames: v.exactOptional(v.boolean()),
-    followsReboots: v.exactOptional(v.boolean()),
-    followsClients: v.exactOptional(v.boolean()),
-    timeWait: v.exactOptional(v.boolean()),
-    nativeRules: v.exactOptional(v.picklist([1, 2, 3])),
-    followsAims: v.exactOptional(v.boolean()),
-    trial: v.exactOptional(v.picklist([1, 2])),
     build: v.exactOptional(v.picklist(["old", "new"])),
   }),
   drawnSettings: v.exactOptional(
@@ -278,7 +272,7 @@ export interface Mismatch {
 
 /** Checks a plan that comes from a file. @throws PlanShapeError */
 export function parsePlan(stored: unknown): Plan {
-  const input = withZonesAsSites(stored);
+  const input = migratePlan(stored);
   const problems = planProblems(input);
   // A misspelt field is reported both as unknown and as missing. Prefer the first, which shows the misspelling.
   const problem = problems.find(({ mismatch }) => mismatch?.expected === "never") ?? problems[0];

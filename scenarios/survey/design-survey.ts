@@ -139,13 +139,7 @@ async function surveyNewBuild(design: Topology, options: KnownRoles): Promise<De
 
 function storagePlan(design: Topology): Plan {
   const calm = calmPlan(design);
-  const plan = { ...calm, cluster: { ...calm.cluster, engine: SMALL_ENGINE } };
-  return realProgramOf(design) === undefined ? plan : followingRenames(plan);
-}
-
-/** The survey must know the files by the same names as the faults that it aims; see `fitToDesign`. */
-function followingRenames(plan: Plan): Plan {
-  return { ...plan, cluster: { ...plan.cluster, followsRenames: true } };
+  return { ...calm, cluster: { ...calm.cluster, engine: SMALL_ENGINE } };
 }
 
 /** @param shown the plan that the caller of the survey is told of */
@@ -201,7 +195,7 @@ async function observeStorage(
 function observePhases(design: Topology, survey: DesignSurvey, options: KnownRoles): Promise<PhaseSurvey> {
   const { schema, scenario, topology, seed, onCall } = calmPlan(design);
   const named = { schema, scenario, topology, seed, ...(onCall && { onCall }), faults: [] };
-  const complete = (drawn: DrawnPlan): Plan => followingRenames({ ...named, ...drawn });
+  const complete = (drawn: DrawnPlan): Plan => ({ ...named, ...drawn });
   // Without the observers, a run of the whole plan would simulate a day.
   return surveyPhases(design, survey, runningOnce(design, options, complete));
 }

@@ -8,10 +8,7 @@ export interface FaultRule {
   readonly fault: DiskFault;
   /** Default: all calls that the fault can strike. */
   readonly calls?: readonly DiskCall[];
-  /**
-   * Matches the path given to the call, or that of its open file; see `VirtualDiskOptions.followsRenames`. For a rename
-   * or link, either path may match.
-   */
+  /** Matches the path given to the call, or the present one of its open file. For a rename or link, either may match. */
   readonly path?: RegExp;
   /** Skips the first N matching calls. Default: 0. */
   readonly skip?: number;

@@ -59,8 +59,6 @@ export interface VirtualDiskOptions {
   readonly slabs?: SlabPool;
   /** What the disk has at the start, and again after it was wiped. Default: nothing. */
   readonly image?: readonly DiskImageEntry[] | undefined;
-  /** Whether faults know an open file by its present path, and not by the one that opened it. Default false. */
-  readonly followsRenames?: boolean | undefined;
   /** What power losses and failed syncs keep of this disk. Default: nothing for certain. */
   readonly spared?: readonly Spared[] | undefined;
 }
@@ -93,7 +91,6 @@ export class VirtualDisk implements MountableDisk {
   readonly media: Media;
   readonly gate: StallGate;
   readonly locks = new LockTable<FileLock>();
-  readonly followsRenames: boolean;
   volume: Volume;
   /** Called when a node's call begins, and when it has taken effect. */
   onCall: ((host: string, call: DiskCall, edge: "begins" | "ends", path: string) => void) | undefined;
@@ -122,7 +119,6 @@ export class VirtualDisk implements MountableDisk {
     this.kernel = kernel;
     this.name = name;
     this.options = options;
-    this.followsRenames = options.followsRenames ?? false;
     const report = (event: DiskEvent): void => {
       this.report(event);
     };

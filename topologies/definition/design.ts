@@ -171,7 +171,7 @@ export function completeTopology(design: Design): Topology {
     },
     startNode: (host, config) => servingNode(design, host, config, nodesOf(config)),
     connect: (host, config, timeout) =>
-      createClient(design, host, realProgramOf(design)?.clientNodes ?? nodesOf(config), config, timeout),
+      createClient(design, host, realProgramOf(design)?.clientNodes ?? nodesOf(config), timeout),
   };
   const missing = Object.entries(defaults).filter(([field]) => design[field as keyof Design] === undefined);
   const promises = withDefaultPromises(design, defaultPromises(design)).map((each) =>
@@ -239,16 +239,10 @@ function recordChanges(recorder: Recorder, before: Readonly<Record<string, Trace
   if (changed.length > 0) recorder.trace({ kind: "state-reported" } satisfies BlockEvent, Object.fromEntries(changed));
 }
 
-function createClient(
-  design: Design,
-  host: Host,
-  nodes: readonly string[],
-  config: ClusterConfig,
-  timeout?: Duration,
-): ClusterClient {
+function createClient(design: Design, host: Host, nodes: readonly string[], timeout?: Duration): ClusterClient {
   if (design.route === undefined) {
     // A real cluster counts as leaderless if clients may ask any node, although it may have a leader to aim at.
-    const followsAims = realProgramOf(design) !== undefined && config.followsAims !== false;
+    const followsAims = realProgramOf(design) !== undefined;
     if (design.leaderless === true) return new LeaderlessClient(host, nodes, timeout, followsAims);
     if (design.failover === true) return new RoutedClient(host, nodes, timeout);
   }

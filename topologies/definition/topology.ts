@@ -20,8 +20,6 @@ import type { ServiceName, Placement } from "./placement.ts";
  */
 export type Role = "primary" | "leader" | "replica" | "coordinator" | "disk" | "application" | "database";
 
-// `trial`, `timeWait`, `nativeRules` and the fields that begin with `follows` only keep the course of older cases. Keep them,
-// but add no such field for a mere change of timing, which docs/compatibility.md allows.
 /** The configuration shared by all nodes of a cluster. Plain data, because it is part of a plan. */
 export interface ClusterConfig {
   /** The number of nodes in addition to the first. A topology without replicas ignores it. */
@@ -33,35 +31,6 @@ export interface ClusterConfig {
    * the same plan fits all modes.
    */
   readonly settings?: ClusterSettings;
-  /**
-   * The version of the adapter check with which the run of a server begins. A case keeps it, because further steps
-   * would change the timing of its faults. Version 1 neither overwrites nor deletes a key. Default: the latest.
-   */
-  readonly trial?: 1 | 2;
-  /** Whether the connections of a native program occupy their port, also once closed. Default true, except in older cases. */
-  readonly timeWait?: boolean;
-  /**
-   * With 1, as in older cases, a native Go program gets no `GOMAXPROCS`, a read-only mapping reads the disk as in
-   * WebAssembly, and a thread that polls is not slowed down. Below 3, a JVM gets no archive of its classes. Default 3.
-   */
-  readonly nativeRules?: 1 | 2 | 3;
-  /** Whether the clients of a program send a step with an `aim` to that node. Default true, except in older cases. */
-  readonly followsAims?: boolean;
-  /**
-   * Whether faults that aim at a file know an open file by its present name, and not by the name that opened it. Default
-   * false, so that older plans affect the same calls. It is true in the plans that are drawn for a program.
-   */
-  readonly followsRenames?: boolean;
-  /**
-   * Whether faults for the primary or a replica spare the nodes that an adapter's `clients` leaves out. Default false, so
-   * that older plans strike the same nodes. It is true in the plans that are drawn for a list of several nodes.
-   */
-  readonly followsClients?: boolean;
-  /**
-   * Whether a program gets its previous process id again after a power loss. Default false, so that older plans keep their
-   * findings. It is true in the plans that are drawn for a program.
-   */
-  readonly followsReboots?: boolean;
   /** Whether the adapter of a server keeps its connections for HTTP and Redis between its calls. Default false. */
   readonly keepsConnections?: boolean;
   /** Whether the adapter of a server also sends some reads on connections that it closes before the reply. Default false. */

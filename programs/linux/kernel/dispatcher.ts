@@ -61,7 +61,7 @@ export class Dispatcher {
     if (subject !== SCHED_YIELD) thread.yields = 0;
     thread.bareSpins = 0;
     const call = this.calls.get(subject) ?? stopAtGap(`made the system call ${nameOfCall(subject)}`);
-    const isPolling = thread.emptyPolls >= QUICK_POLLS && this.kernel.launch.module.isLegacyCase !== true;
+    const isPolling = thread.emptyPolls >= QUICK_POLLS;
     try {
       const result = isPolling ? this.delayCall(call, args) : call(...args);
       if (typeof result === "object") thread.task = result;

@@ -9,7 +9,6 @@ const GO: Language = {
 };
 
 /** Go has written this section since 1.13, and `strip` keeps it. */
-export function recogniseGo(executable: AnyImage, isLegacyCase: boolean): Language | undefined {
-  if (findSection(executable, ".go.buildinfo") === undefined) return undefined;
-  return isLegacyCase ? { ...GO, adapt: (given) => given } : GO;
+export function recogniseGo(executable: AnyImage): Language | undefined {
+  return findSection(executable, ".go.buildinfo") === undefined ? undefined : GO;
 }

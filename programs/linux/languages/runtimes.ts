@@ -33,7 +33,7 @@ export function recogniseRuntime(executable: AnyImage, first?: LinuxProgram): La
   const name = basename(executable.file.path);
   if (name === "java") return JAVA;
   if (name === "beam.smp") return ERLANG;
-  if (!isPythonName(name)) return recogniseGo(executable, false);
+  if (!isPythonName(name)) return recogniseGo(executable);
   // The first Python knows the classes of the program's exceptions.
   return first?.executable.file.path === executable.file.path
     ? { ...PYTHON, ...first.language, adapt: PYTHON.adapt }

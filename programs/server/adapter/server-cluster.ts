@@ -4,6 +4,7 @@ import { isFlattened } from "../../../topologies/operations/custom-operation.ts"
 import { splitPauses, type ClientOperation } from "../../../topologies/operations/operation.ts";
 import type { ClientReply } from "../../../topologies/serving/protocol.ts";
 import { failed } from "../../../topologies/operations/refusal.ts";
+import { ADAPTER_CHECK_KEYS } from "../../../topologies/definition/real-program.ts";
 import type { ClusterConfig } from "../../../topologies/definition/topology.ts";
 import { ProgramCluster, type ClusterSettings } from "../program-cluster.ts";
 import type { SettingsOfRun } from "../program-design.ts";
@@ -17,11 +18,10 @@ import { needsOperator } from "./operator/operator-options.ts";
 import { ServerOperator } from "./operator/server-operator.ts";
 import { ServerNode } from "./server-node.ts";
 import { ShortValues } from "./short-values.ts";
-import { CHANGED_KEYS } from "./check-of-changes.ts";
 import { AdapterCheck } from "./adapter-check.ts";
 import type { BoundMethods, FoundMethods } from "./adapter-methods.ts";
 import { UnknownOutcomes } from "./unknown-outcomes.ts";
-import { READ_BACK, CHECK_KEY } from "./adapted-operations.ts";
+import { READ_BACK } from "./adapted-operations.ts";
 
 /** The calls of the adapter's methods and those of the client program are numbered separately. */
 type Callee = "adapter" | "client";
@@ -46,8 +46,6 @@ export class ServerCluster extends ProgramCluster {
   readonly keepsConnections: boolean;
   readonly hangsUp: boolean;
   readonly adapterCheck: AdapterCheck;
-  /** The keys that the adapter check of this run may write. */
-  readonly checkKeys: readonly string[];
   readonly unknownOutcomes = new UnknownOutcomes();
   readonly shortValues: ShortValues | undefined;
   /** The nodes that have completed their first start of this run. */
@@ -67,7 +65,7 @@ export class ServerCluster extends ProgramCluster {
     adapter: StartOptions,
     { methods, readsLines }: FoundMethods,
     settingValues: SettingsOfRun,
-    { trial: checkVersion, keepsConnections = false, hangsUp = false }: ClusterConfig,
+    { keepsConnections = false, hangsUp = false }: ClusterConfig,
   ) {
     super(settings);
     this.adapter = adapter;
@@ -86,8 +84,7 @@ export class ServerCluster extends ProgramCluster {
     this.clients = client && new ClientPrograms(this, client);
     this.adapterCheck = new AdapterCheck(methods);
     // The further changes of the adapter check are those of registers.
-    if (checkVersion === 1 || this.adapterCheck.stepOfJoin !== READ_BACK) this.adapterCheck.changes = "skipped";
-    this.checkKeys = checkVersion === 1 ? [CHECK_KEY] : [CHECK_KEY, ...CHANGED_KEYS];
+    if (this.adapterCheck.stepOfJoin !== READ_BACK) this.adapterCheck.changes = "skipped";
     this.shortValues = adapter.shortValues === true ? new ShortValues() : undefined;
   }
 
@@ -109,12 +106,11 @@ export class ServerCluster extends ProgramCluster {
     if (!this.methods.has(operation.op)) return failed("unsupported", `the adapter has no '${operation.op}'`);
     if (operation.op !== "scan" || isFlattened(operation)) return execute(operation, pauses);
     // No client has written the adapter check's keys, so no client may see them. Further pairs take their places.
-    const { checkKeys } = this;
-    const reply = await execute({ ...operation, limit: operation.limit + checkKeys.length }, pauses);
+    const reply = await execute({ ...operation, limit: operation.limit + ADAPTER_CHECK_KEYS.length }, pauses);
     if (!reply.ok) return reply;
     const pairs = reply.value as readonly (readonly [string, string])[];
-    const count = Math.max(operation.limit, pairs.length - checkKeys.length);
-    return { ...reply, value: pairs.filter(([key]) => !checkKeys.includes(key)).slice(0, count) };
+    const count = Math.max(operation.limit, pairs.length - ADAPTER_CHECK_KEYS.length);
+    return { ...reply, value: pairs.filter(([key]) => ADAPTER_CHECK_KEYS.every((own) => own !== key)).slice(0, count) };
   }
 
   saveMemory(): SavedMemory | undefined {

@@ -37,18 +37,13 @@ test("no id of a process or a call and no port repeats after prepared disks or a
 });
 
 test.each([
-  ["power-loss", true, 1],
-  ["kill", true, 2],
-  ["power-loss", false, 2],
-] as const)(
-  "after a %s, with followsReboots %s, a server has had %i process ids",
-  async (kind, followsReboots, count) => {
-    const design = designOf(storeSource({ start: "console.log(process.pid)" }));
-    const cluster = { replicas: 1, engine: {}, followsReboots };
-    const { log } = await run(design, [fault(15, 1, { kind })], 1, undefined, { cluster });
-    expect([log.length, new Set(log).size]).toEqual([2, count]);
-  },
-);
+  ["power-loss", 1],
+  ["kill", 2],
+] as const)("after a %s, a server has had %i process ids", async (kind, count) => {
+  const design = designOf(storeSource({ start: "console.log(process.pid)" }));
+  const { log } = await run(design, [fault(15, 1, { kind })], 1);
+  expect([log.length, new Set(log).size]).toEqual([2, count]);
+});
 
 test("the servers of two nodes have different process ids", async () => {
   const { log } = await run(

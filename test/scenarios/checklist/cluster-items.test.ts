@@ -105,7 +105,7 @@ test("the replica that lags is one that clients ask, and no monitor beside it", 
   expect(lagging).toEqual([["n1"], ["n1"], ["n1"], ["n1"]]);
 });
 
-test("a node that serves no clients is no replica in any scenario, except in a plan that was saved before that rule", async () => {
+test("a node that serves no clients is no replica in any scenario", async () => {
   const design = createPair(true, { nodes: ["monitor", "n0", "n1"], clients: ["n0", "n1"] });
   const drawn = drawPlan(fitToDesign(primaryCrash, design), "pair", 1);
   const plan = {
@@ -113,9 +113,7 @@ test("a node that serves no clients is no replica in any scenario, except in a p
     clients: drawn.clients.filter(({ name }) => name === "scattered"),
     faults: drawn.faults.slice(0, 1),
   };
-  const strike = async (cluster: Plan["cluster"]) => (await runQuickly(design, { ...plan, cluster })).faults[0]?.strike;
-  const { followsClients: _, ...older } = plan.cluster;
-  expect([(await strike(plan.cluster))?.hosts, (await strike(older))?.hosts]).toEqual([["n1"], ["monitor"]]);
+  expect((await runQuickly(design, plan)).faults[0]?.strike?.hosts).toEqual(["n1"]);
 });
 
 test("clients still write when a replica has been away for as long as the leader will be", () => {

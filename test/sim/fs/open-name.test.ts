@@ -23,18 +23,13 @@ test("an open file is traced under its present name, and keeps its inode", async
 });
 
 test.each([
-  [true, /log$/, "EIO"],
-  [true, /new$/, "ok"],
-  [false, /log$/, "ok"],
-  [false, /new$/, "EIO"],
-])("with followsRenames %s, a fault for %s ends the sync of a renamed file with %s", (followsRenames, path, code) =>
-  onDisk(
-    async (fs, _host, _world, disk) => {
-      const file = await fs.open("/log.new", CREATE);
-      await fs.rename("/log.new", "/log");
-      disk.faults.add({ fault: { kind: "error", code: "EIO", when: "before" }, path });
-      expect(await codeOf(file.sync())).toBe(code);
-    },
-    { followsRenames },
-  ),
+  [/log$/, "EIO"],
+  [/new$/, "ok"],
+])("a fault for %s ends the sync of a renamed file with %s", (path, code) =>
+  onDisk(async (fs, _host, _world, disk) => {
+    const file = await fs.open("/log.new", CREATE);
+    await fs.rename("/log.new", "/log");
+    disk.faults.add({ fault: { kind: "error", code: "EIO", when: "before" }, path });
+    expect(await codeOf(file.sync())).toBe(code);
+  }),
 );

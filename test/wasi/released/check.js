@@ -1,7 +1,7 @@
 /**
  * Replays a case that Faultline saved for a Go server at commit 26b1bfdd. Its fingerprint changes with the adapter check, the
  * adapter's requests, the calls on files and sockets, and the overlay, and users' saved cases may then lose their findings.
- * Keep the old behaviour for old cases, as `trial` in a plan does, or say in docs/compatibility.md that they change.
+ * The case must still show its finding. A commit that changes its fingerprint says so.
  */
 import { cpSync, readFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,5 +1,3 @@
-import type { FileInode } from "../../../../sim/fs/inode.ts";
-import { MAX_MAPPED } from "../../../process/limits.ts";
 import { fail, stopAtGap } from "../../abi/errors.ts";
 import { PROT } from "../../abi/flags.ts";
 import { has } from "../../abi/words.ts";
@@ -9,7 +7,6 @@ import type { LinuxKernel } from "../kernel.ts";
 import type { Task } from "../task.ts";
 import type { MapRequest } from "./address-space.ts";
 import { LAYOUT } from "./layout.ts";
-import type { MappedFile } from "./mapped-file.ts";
 import type { Backing } from "./shared-memory.ts";
 
 /** Returns the memory for a mapping of a file from a position on. As in Linux, it keeps the description open. */
@@ -21,13 +18,11 @@ export function* createFileBacking(
 ): Task<Backing> {
   const pages = kernel.files.isOnSharedDisk(file.path)
     ? yield* copyRemoteFile(kernel, file, position, request)
-    : yield* mapLocalFile(kernel, file, position, request);
+    : mapLocalFile(kernel, file, position);
   // Linux treats a shared mapping of a read-only descriptor as private, so msync does nothing there.
   const canStore = request.isShared && file.canWrite;
-  const keepsOpen = canStore || kernel.launch.module.isLegacyCase !== true;
-  if (keepsOpen) file.retain();
+  file.retain();
   yield* pages.load?.(0, request.length) ?? [];
-  if (!keepsOpen) return pages;
   return {
     ...pages,
     *sync(from, length) {
@@ -40,35 +35,9 @@ export function* createFileBacking(
   };
 }
 
-function* mapLocalFile(kernel: LinuxKernel, file: TreeFile, position: number, request: MapRequest): Task<Backing> {
-  const { length, protection, isShared } = request;
+function mapLocalFile({ mappedFiles }: LinuxKernel, file: TreeFile, position: number): Backing {
   const { inode } = file.entry;
   if (inode?.type !== "file") return fail("ENODEV");
-  const isWritable = isShared && has(protection, PROT.WRITE);
-  const isLarge = Math.min(length, inode.size - position) > MAX_MAPPED;
-  if (kernel.launch.module.isLegacyCase !== true || isWritable || isLarge)
-    return shareFile(kernel, file, inode, position);
-  // Older cases count the calls with which WebAssembly reads a mapped file, and depend on their time.
-  const offset = kernel.guest.memory.reserve(length);
-  yield* file.call("map", { address: offset, offset: position, length, skipsCopy: true });
-  const pages = shareFile(kernel, file, inode, position);
-  yield* pages.file.load({ from: position, to: position + length });
-  return {
-    ...pages,
-    address: LAYOUT.files + offset,
-    *release() {
-      yield* pages.release();
-      yield* kernel.files.call("unmap", offset);
-    },
-  };
-}
-
-function shareFile(
-  { mappedFiles }: LinuxKernel,
-  file: TreeFile,
-  inode: FileInode,
-  position: number,
-): Backing & { readonly file: MappedFile } {
   const mapped = mappedFiles.retain(inode);
   return {
     offset: mapped.offset + position,

@@ -46,7 +46,6 @@ interface NodeOptions {
   readonly root?: ProgramRoot | undefined;
   readonly files?: Readonly<Record<string, string>>;
   readonly language?: Language;
-  readonly isLegacyCase?: boolean;
   readonly listener?: Partial<ProcessListener>;
 }
 
@@ -54,7 +53,7 @@ interface NodeOptions {
 function launchScript(
   script: Script,
   placement: Placement,
-  { hostFolders = [], root, language, isLegacyCase = false }: NodeOptions,
+  { hostFolders = [], root, language }: NodeOptions,
 ): Launcher {
   const hostTree = new HostTree(listHostFolders(hostFolders), root);
   const code = new ScriptedCode(script);
@@ -68,7 +67,6 @@ function launchScript(
     images: new Map(),
     held: [],
     language,
-    isLegacyCase,
     ...(root && { user: root.user }),
     template: new ScriptedProcess(code).asSealed,
   };

@@ -1,10 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { toCase } from "../../../../hunt/make-case.ts";
 import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
 import { tellFinding } from "../../../../explain/story/tell.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import type { ServerOptions } from "../../../../programs/server/index.ts";
-import { parseCase } from "../../../../runs/plans/case.ts";
 import { findMissedGoals } from "../../../../runs/results/tested.ts";
 import { textOf } from "../../../explain/story/told.ts";
 import { pattern, saying } from "../../../support/saying.ts";
@@ -198,17 +196,6 @@ test(
     expect(ids).toEqual([...new Set(ids)]);
   },
 );
-
-test("a case keeps the version of its adapter check, and one of release 1.1.0 has the first", async () => {
-  const run = await runServer(failingReads("404 "));
-  const saved = toCase({ ...run, design: run.topology, designWord: "./fake.mjs", finding: run.report.findings[0] });
-  expect(parseCase(saved).plan.cluster).toMatchObject({ trial: 2, timeWait: true, nativeRules: 3 });
-  const { cluster } = parseCase({ ...saved, plan: run.plan }).plan;
-  expect(cluster.timeWait).toBe(false);
-  const keys = new Set<string>();
-  await runServer(({ key }) => void keys.add(key), {}, cluster);
-  expect([...keys].filter((key) => key.startsWith("~trial"))).toEqual(["~trial-0", "~trial-1"]);
-});
 
 test("a server that needs some seconds before it passes the adapter check gets no warning", async () => {
   let attempts = 0;

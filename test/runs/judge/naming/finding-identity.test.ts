@@ -32,11 +32,6 @@ test("a case without a stack matches by its error", () => {
   expect([isShownByCase(found, crashIn("torn")), isShownByCase(found, crashIn("empty"))]).toEqual([true, false]);
 });
 
-test("an older case matches although its error ends with advice", () => {
-  const saved = crashIn("ended with status 1: torn (check the adapter's 'args'; the disk is at /data)");
-  expect(isShownByCase(crashIn("ended with status 1: torn"), saved)).toBe(true);
-});
-
 test("anonymous functions differ by their lines, and a case still knows its error on another line", () => {
   const [first, second] = [crashIn("torn", "design.mjs:7"), crashIn("torn", "design.mjs:9")];
   expect([isSame(second, first), isSame(crashIn("empty", "design.mjs:7"), first)]).toEqual([false, true]);

@@ -107,39 +107,26 @@ test("stores and writes to one page do not undo each other", () =>
     expect(main.memory.read(at, 16).toString()).toBe("sw".repeat(8));
   }));
 
-test.each([false, true])(
-  "a read-only mapping shows the stores of another one; rules of older cases: %s",
-  (isLegacyCase) =>
-    runScript(
-      function* (main) {
-        const { at } = yield* mapLog(main);
-        const fd = yield* main.call("open", "log", O.RDONLY);
-        const view = yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
-        yield* main.call("close", fd);
-        yield* main.call("unlink", "log");
-        main.memory.writeInts(at, 7);
-        expect(main.memory.readInt(view)).toBe(7);
-      },
-      { isLegacyCase },
-    ),
-);
+test("a read-only mapping shows the stores of another one", () =>
+  runScript(function* (main) {
+    const { at } = yield* mapLog(main);
+    const fd = yield* main.call("open", "log", O.RDONLY);
+    const view = yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
+    yield* main.call("close", fd);
+    yield* main.call("unlink", "log");
+    main.memory.writeInts(at, 7);
+    expect(main.memory.readInt(view)).toBe(7);
+  }));
 
-test.each([
-  { isLegacyCase: false, result: "EAGAIN" },
-  { isLegacyCase: true, result: 0 },
-])("a read-only mapping keeps the lock of its file, except in an older case: %j", ({ isLegacyCase, result }) =>
-  runScript(
-    function* (main) {
-      const fd = yield* main.call("open", "table", O.CREAT, 0o600);
-      yield* main.call("flock", fd, FLOCK.EX);
-      yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
-      yield* main.call("close", fd);
-      const other = yield* main.call("open", "table", O.RDONLY);
-      expect(yield* main.attempt("flock", other, FLOCK.EX | FLOCK.NB)).toBe(result);
-    },
-    { isLegacyCase },
-  ),
-);
+test("a read-only mapping keeps the lock of its file", () =>
+  runScript(function* (main) {
+    const fd = yield* main.call("open", "table", O.CREAT, 0o600);
+    yield* main.call("flock", fd, FLOCK.EX);
+    yield* main.call("mmap", 0, SIZE, PROT.READ, MAP.SHARED, fd, 0);
+    yield* main.call("close", fd);
+    const other = yield* main.call("open", "table", O.RDONLY);
+    expect(yield* main.attempt("flock", other, FLOCK.EX | FLOCK.NB)).toBe("EAGAIN");
+  }));
 
 test("a store just before the exit reaches the file, and counts as a write", async () => {
   const wroteFile = vi.fn<() => void>();
