@@ -50,7 +50,6 @@ export async function checkOut(
   const variant = createHash("sha256")
     .update(JSON.stringify([projects, files.missing]))
     .digest("hex");
-  // Earlier versions used the folder "commits", and could leave a partial checkout there.
   const top = cachePath("checkouts", `${hash}-${variant.slice(0, 8)}`);
   if (!existsSync(top)) {
     note(text("replay-preparing", { commit: hash.slice(0, 10), folder: top }));

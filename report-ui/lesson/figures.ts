@@ -24,9 +24,9 @@ export type Figure = (typeof FIGURES)[number];
 export type Figures = Readonly<Record<Figure, number>>;
 
 /** The figures that count operations. The others are times. */
-const COUNTS = ["lost-writes", "failed-reads", "stale-reads"] as const satisfies readonly Figure[];
+export const COUNTS = ["lost-writes", "failed-reads", "stale-reads"] as const satisfies readonly Figure[];
 
-export function isCount(figure: Figure): figure is (typeof COUNTS)[number] {
+function isCount(figure: Figure): figure is (typeof COUNTS)[number] {
   return COUNTS.some((count) => count === figure);
 }
 

@@ -42,7 +42,7 @@ export function LessonDeck({ lessons, lesson }: Props) {
     if ((element.current?.getBoundingClientRect().top ?? 0) < 0) element.current?.scrollIntoView();
   }, [slide]);
 
-  const goTo = ({ id }: Slide): void => page.set({ step: id, at: undefined, seen: undefined, part: undefined });
+  const goTo = ({ id }: Slide): void => page.set({ step: id });
   const step = (by: 1 | -1): void => {
     // A press while the run is under way must not skip the lesson.
     if (hunted === undefined) return;

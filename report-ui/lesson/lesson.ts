@@ -3,7 +3,7 @@ import { FIGURE_IDS } from "../../evaluation/figures/definitions.ts";
 import type { PlanDraft } from "../../scenarios/definition/complete-scenario.ts";
 import { CHALLENGES } from "../challenges/challenge.ts";
 import { EXTRA_PARTS } from "../picture/shapes.ts";
-import { FIGURES, isCount } from "./figures.ts";
+import { COUNTS, FIGURES } from "./figures.ts";
 
 /**
  * A lesson about a run that is executed while the reader learns: look, predict, run, explain, try. It is plain data, so
@@ -84,16 +84,8 @@ const moment = v.strictObject({
 
 const comparison = v.strictObject({
   title: text,
-  /**
-   * What to count in the run of each design. Older lessons also list durations. These are dropped, because one run's
-   * durations would be mistaken for measurements of the design.
-   */
-  figures: v.exactOptional(
-    v.pipe(
-      v.array(v.picklist(FIGURES)),
-      v.transform((figures) => figures.filter(isCount)),
-    ),
-  ),
+  /** What to count in the run of each design. The durations of one run would be mistaken for measurements. */
+  figures: v.exactOptional(v.array(v.picklist(COUNTS))),
   /** The figures that compare the designs. They come from the shipped measurements of one rack. */
   measured: v.exactOptional(v.array(v.picklist(FIGURE_IDS))),
   designs: v.array(
@@ -147,8 +139,6 @@ const lesson = v.strictObject({
       show: v.exactOptional(v.array(v.picklist(EXTRA_PARTS))),
     }),
   ),
-  /** Ignored. This field is accepted only so that older lessons still load. */
-  board: v.exactOptional(v.unknown()),
   /** A harm that the client caused. It replaces the verdict on the store, which would call such a run safe. */
   harm: v.exactOptional(text),
   explanation: v.array(text),

@@ -69,8 +69,7 @@ export async function takeLessons(page, address, { check, checkAccess }) {
     (await slide.locator(".request").count()) === 3 && (await slide.locator(".data-sentence").count()) === 0,
   );
 
-  // An address from before the pictures.
-  await page.goto(`${address}#lesson?name=vanishing-table&part=predict`);
+  await page.goto(`${address}#lesson?name=vanishing-table&step=question`);
   await reach("question");
   await checkAccess(page, "question of a lesson");
   check("nothing has failed before the question", (await slide.locator(".is-client.failed").count()) === 0);

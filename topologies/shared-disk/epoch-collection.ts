@@ -6,8 +6,7 @@ import type { NodeContext } from "./node-context.ts";
 
 /** How often to check whether the deletion may begin, and the pause before it is tried again. */
 const PERIOD = 250 * MILLISECOND;
-/** Earlier builds ended the name of an unfinished checkpoint in ".checkpoint". */
-const DIRECTORY_PATTERN = /^([0-9]{6,})(\.checkpoint)?$/;
+const DIRECTORY_PATTERN = /^[0-9]{6,}$/;
 
 /**
  * Deletes the databases of the epochs before `own`, and retries until that succeeds. The primary of `own` runs this,
@@ -33,7 +32,7 @@ export async function collectEpochs(
     try {
       for (const name of await fs.readdir(claims.root)) {
         const finished = name.endsWith(UNFINISHED) ? name.slice(0, -UNFINISHED.length) : name;
-        const epoch = Number(DIRECTORY_PATTERN.exec(finished)?.[1] ?? own);
+        const epoch = Number(DIRECTORY_PATTERN.exec(finished)?.[0] ?? own);
         if (epoch >= own || closed()) continue;
         host.recorder?.decided("file", "deleted", { file: name, epoch, ownEpoch: own, leasesMayRun: settling() });
         await deleteEpoch(context, `${claims.root}/${name}`);

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { MINUTES, minutesOf, planClasses, SINGLE_CLASS } from "../../../report-ui/lesson/class-plan.ts";
 import { parseLesson, parseLessons, type Lesson } from "../../../report-ui/lesson/lesson.ts";
 import { readLessons } from "../../../tooling/build-page.js";
-import olderLesson from "./older-lesson.json" with { type: "json" };
+import plainLesson from "./plain-lesson.json" with { type: "json" };
 
 const lessons = parseLessons(readLessons());
 
@@ -13,7 +13,7 @@ function lasting(minutes: number): Lesson {
 }
 
 test("three steps, a question, an explanation and a table take six minutes", () => {
-  expect(minutesOf(parseLesson(olderLesson))).toBe(6);
+  expect(minutesOf(parseLesson(plainLesson))).toBe(6);
 });
 
 test.each([

@@ -18,7 +18,7 @@ import type { ScreenSettings } from "../../../report-ui/shell/route.ts";
 import staleLocalRead from "../../../scenarios/cases/stale-local-read.json" with { type: "json" };
 import { readLessons } from "../../../tooling/build-page.js";
 import { around, find, nodeEngine } from "./node-engine.ts";
-import olderLesson from "./older-lesson.json" with { type: "json" };
+import plainLesson from "./plain-lesson.json" with { type: "json" };
 
 const lessons = parseLessons(readLessons());
 
@@ -153,8 +153,8 @@ test("each lesson has an exercise that the playground can open", () => {
   }
 });
 
-describe("a lesson from before the pictures", () => {
-  const lesson = parseLesson(olderLesson);
+describe("a lesson that says nothing about its pictures", () => {
+  const lesson = parseLesson(plainLesson);
   let slides: Slide[];
   beforeAll(async () => {
     slides = slidesOf(lesson, await find(lesson));
@@ -167,28 +167,19 @@ describe("a lesson from before the pictures", () => {
     );
   });
 
-  test("may compare designs by the times of single runs, which are left out", () => {
-    const comparison = { ...olderLesson.comparison, figures: ["write-latency", "lost-writes", "outage"] };
-    expect(parseLesson({ ...olderLesson, comparison }).comparison?.figures).toEqual(["lost-writes"]);
+  test("may not compare designs by the times of single runs", () => {
+    const comparison = { ...plainLesson.comparison, figures: ["write-latency", "lost-writes"] };
+    expect(() => parseLesson({ ...plainLesson, comparison })).toThrow("comparison.figures.0");
   });
 
   test.each<[ScreenSettings, string]>([
-    [{ answer: "1", at: "1" }, "written"],
-    [{ answer: "1", at: "99", seen: "" }, "read"],
-    [{ answer: "1", at: "-x" }, "cut"],
-    [{ answer: "1", at: "2", part: "explain" }, "explanation"],
-    [{ answer: "1", at: "2", part: "predict" }, "question"],
+    [{}, "question"],
+    [{ step: "written" }, "written"],
+    [{ step: "last" }, "comparison"],
     [{ step: "no-such-step" }, "question"],
   ])("opens the address %j at %s", (settings, id) => {
     expect(slides[placeIn(slides, settings)]?.id).toBe(id);
   });
-});
-
-test("an address with the number of a step opens the step that had this number", { tags: ["slow"] }, async () => {
-  const lesson = lessons.find(({ id }) => id === "minority-partition") as Lesson;
-  const slides = slidesOf(lesson, await find(lesson));
-  const ids = ["cut", "refused", "resigned", "elected", "answered", "truncated"];
-  expect(ids.map((_, at) => slides[placeIn(slides, { name: lesson.id, at: String(at) })]?.id)).toEqual(ids);
 });
 
 describe("a lesson file", () => {
