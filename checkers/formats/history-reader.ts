@@ -9,6 +9,7 @@ import { ElementSplitter } from "./syntax/element-splitter.ts";
 import { withoutVariants } from "./enum-variants.ts";
 import { EtcdOperations } from "./etcd-operations.ts";
 import { withExactIntegers } from "../text/exact-json.ts";
+import { MAX_DEPTH } from "../text/nesting.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { detectFormat, LOG_SEARCH, logFormatOf, skipBlank, type HistoryFormat } from "./history-format.ts";
 import { isLoggerLine, readLogLine, readLogMap } from "./jepsen-log.ts";
@@ -127,7 +128,8 @@ export class HistoryReader {
   private takeJson(text: string, line: number): boolean {
     let data = this.parseJson(text);
     if (data === undefined) return false;
-    requireShallow(data, line);
+    // Fast path: each level takes two brackets, and most lines are too short for that.
+    if (text.length > 2 * MAX_DEPTH) requireShallow(data, line);
     requireDistinctKeys(text, data, line);
     if (!this.longIntegers && historyWithin(data) !== undefined) {
       // The text holds many entries. Parse it exactly now, because a retry after an inexact number would add some
