@@ -7,13 +7,7 @@ import type { MessageId } from "../messages/english.ts";
 import { severityOfStory } from "../report/severity.ts";
 import { lifelinesAt } from "../explain/story/copies/record-write.ts";
 import { explainMarks, markLifeline, nameLifelines } from "../explain/story/words/lifelines.ts";
-import {
-  decisiveStep,
-  lacksCause,
-  type StepCause,
-  type Story,
-  type StoryStep,
-} from "../explain/story/story.ts";
+import { decisiveStep, lacksCause, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
 import { isSameFact, listParts } from "../explain/story/fact.ts";
 import { fitStory, selectAll, type Excerpt } from "./fit-story.ts";
 import { paintOfSeverity } from "./print-data.ts";

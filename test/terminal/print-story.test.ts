@@ -66,8 +66,8 @@ test("a very long sentence is cut before any step is left out", () => {
 
 test("a message that did not decide the finding is printed only beside the rows, even if there is room", () => {
   const causes: StoryStep["causes"] = [
-    { record: 1, sent: 0, message: said("heartbeat") },
-    { record: 2, sent: 0, message: said("vote"), isDecisive: true },
+    { record: 1, sent: 0, fact: said("heartbeat") },
+    { record: 2, sent: 0, fact: said("vote"), isDecisive: true },
   ];
   const steps = [{ ...createStep(0), causes }];
   expect(print(steps, {}).match(/← \w+/g)).toEqual(["← vote"]);

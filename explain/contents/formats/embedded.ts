@@ -1,3 +1,4 @@
+import { strToU8 } from "fflate/browser";
 import { decodedValue } from "../../../host/message-name.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import { nameOfStored } from "../../../topologies/operations/stored-values.ts";
@@ -23,7 +24,7 @@ export function readBytes(bytes: Uint8Array, isCompiled: boolean): unknown {
 
 /** Decodes a text that is JSON, lines with JSON, or Base64. Returns undefined for any other text. */
 export function readText(text: string, isCompiled: boolean): unknown {
-  if (text.length % 4 === 0 && BASE64.test(text)) return readBytes(decodeBase64(text), isCompiled);
+  if (text.length % 4 === 0 && BASE64.test(text)) return readBytes(strToU8(atob(text), true), isCompiled);
   const whole = /^[{[]/.test(text) ? attempt((): unknown => JSON.parse(text)) : undefined;
   if (whole !== undefined || !text.endsWith("\n")) return whole;
   const parts = text.trimEnd().split("\n").flatMap(readLine);

@@ -8,7 +8,7 @@ import { resumesEpoch, resumesOldEpoch } from "../../../explain/facts/leaders.ts
 import { findSeed } from "../../support/find-seed.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { plansToTry } from "../../support/thorough.ts";
-import { firstTold, listIds, planOf, plansOf, told } from "../story/told.ts";
+import { firstTold, listFacts, planOf, plansOf, told } from "../story/told.ts";
 import { checkStory, containsValue, expectTrueCopies, register } from "./true-copies.ts";
 
 test.each([
@@ -63,8 +63,8 @@ test("no node is said to lack a value that a service stores", async () => {
   const design = register("./slatedb.ts", slateDb("collected"));
   const { story, text } = await firstTold(plansOf("hazard-partition", design), { kind: "lost-write" });
   expect(story.copies).toBeUndefined();
-  const lacks = listIds(story).filter((id) =>
-    /^story-(without|copies-lost-|cluster-had-|why-(held|old-owner|log-behind|copy-missing))/.test(id),
+  const lacks = listFacts(story).filter(
+    (fact) => ["lost", "had", "missed", "wrong-group", "old-files"].includes(fact.kind) || fact.lacks !== undefined,
   );
   expect(lacks, text).toEqual([]);
 });
