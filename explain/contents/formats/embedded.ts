@@ -2,7 +2,6 @@ import { strToU8 } from "fflate/browser";
 import { decodedValue } from "../../../host/message-name.ts";
 import { decodeUtf8 } from "../../../host/utf8.ts";
 import { nameOfStored } from "../../../topologies/operations/stored-values.ts";
-import { decodeBase64 } from "../../base64.ts";
 import { attempt } from "./attempt.ts";
 import { ByteReader } from "../../../engine/index.ts";
 
