@@ -7,6 +7,7 @@ import { writtenBy } from "../../facts/observations.ts";
 import { clueAt, endOf, factOf, faultClues, stepAt, toChange, Weight } from "../clues.ts";
 import { exchangeOf } from "../copies/record-write.ts";
 import { promotionClue } from "../missed/sampled-steps.ts";
+import { takeoverOf } from "../missed/takeovers.ts";
 import { findStoppedMessages } from "../steps/stopped-messages.ts";
 import { changeClue, countCopies, findGain, recordSafeWrite } from "./acknowledgement.ts";
 import { outageClues, protecting } from "./kept-write.ts";
@@ -70,7 +71,8 @@ async function explainWait(
     ...clue,
     ...protecting(clue.record, { kind: "client-waits", event: factOf(clue), client: outcome.host }),
   }));
-  const leader = { kind: "lead", epoch: undefined, isTerm: false } as const;
+  const epoch = [takeover.data.term, takeover.data.epoch].find((each) => typeof each === "number");
+  const reign = { host: successor, epoch, begin: takeover, end: undefined };
   return {
     clues: [
       ...outageClues(run, unreached, own.time, own.time),
@@ -81,14 +83,7 @@ async function explainWait(
       ...clueAt(reply, Weight.IMPORTANT).filter(({ record }) => record.index < outcome.index),
       ...clueAt(outcome, Weight.ESSENTIAL),
       ...promotionClue(run, takeover),
-      stepAt(takeover, Weight.ESSENTIAL, {
-        kind: "took-over",
-        host: successor,
-        leader,
-        isAgain: false,
-        lacks: change,
-        rivals: [],
-      }),
+      stepAt(takeover, Weight.ESSENTIAL, takeoverOf([], reign, change)),
     ],
     why: {
       kind: "write-held-back",

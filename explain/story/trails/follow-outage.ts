@@ -71,9 +71,10 @@ export function withOnlyDisk(run: ToldRun, finding: Finding, trail: Trail): Trai
   if (write === undefined || wipe?.host !== (disks.length > 0 ? disks : nodes).join()) return trail;
   const syncs = recordsIn(run, 0, wipe.time).filter((each) => is(each, "file-synced", "range-synced"));
   if (syncs.length === 0 || syncs.some(({ host }) => host !== wipe.host)) return trail;
-  const lost = trail.missed?.change ?? write;
-  const value = writtenBy(lost);
-  const change = value === undefined ? undefined : toChange({ key: lost.key ?? "", value });
+  // The picture follows the write that a read has missed. If the read fails instead, no single write stands out.
+  const lost = trail.missed?.change;
+  const value = lost && writtenBy(lost);
+  const change = value === undefined ? undefined : toChange({ key: lost?.key ?? "", value });
   const why = { kind: "why-only-disk", host: wipe.host, change, evidence: [wipe.index] } as const;
   return { ...trail, why, cause: { kind: "only-disk" } };
 }
