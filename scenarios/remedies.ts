@@ -77,7 +77,7 @@ const CURES: Readonly<Record<string, readonly (CauseKind | "shown-early")[]>> = 
   "promote-most-advanced": LOST_IN_FAILOVER,
   "commit-first": LOST_AFTER_ANSWER,
   "commit-and-confirm": [...LOST_AFTER_ANSWER, ...READ_TOO_EARLY],
-  "confirm-and-wait": [...READ_TOO_EARLY, ...OLD_FILES],
+  "confirm-and-wait": [...READ_TOO_EARLY, ...OLD_FILES, "read-after-loss"],
   "routes-and-confirm": ["old-owner", "other-group", ...READ_TOO_EARLY],
 };
 
