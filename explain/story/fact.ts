@@ -103,7 +103,7 @@ export type CommonFact =
 /** The fields of facts, of trace events and of checkers' findings that name machines. The first is the one that acts. */
 export const MACHINE_FIELDS: ReadonlySet<string> = new Set(
   `host hosts from to node peer client other writer successor deleter sender senders server primary standby holder holders
-  asked side otherSide subject processName otherProcessName`.split(/\s+/),
+  candidate leader asked side otherSide subject processName otherProcessName`.split(/\s+/),
 );
 
 /** Returns a fact and all facts within it. */

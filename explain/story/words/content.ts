@@ -18,7 +18,14 @@ const MAX_NESTED_LENGTH = 60;
 /** @param from the sender, which is named before the further fields */
 export function wordContent({ data, carries, body: whole }: Content, from?: string): Part {
   const body = typeof whole === "string" ? readText(shortenHttp(whole, data?.name)) : (whole ?? undefined);
-  const header = [data?.aboutType, data?.aboutKey, data?.detail, data?.from, data?.to];
+  const header = [
+    data?.name && fieldsOf(body)["kind"],
+    data?.aboutType,
+    data?.aboutKey,
+    data?.detail,
+    data?.from,
+    data?.to,
+  ];
   const details = wordFields([body], [...header, ...carries.flatMap(({ key, value }) => [key, value])]);
   const what = wordSubject({ data, carries });
   if (what === undefined) return details;
