@@ -57,8 +57,10 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   // Who compares designs need not read their messages, but who looks for a bug does.
   const told = story.finding === undefined ? [] : story.steps.filter((step) => excerpt.steps.includes(step));
   for (const cause of told.flatMap(({ causes = [] }) => causes)) {
-    if (cause.isDecisive !== true) continue;
-    const longer = dropFacts({ ...excerpt, causes: [...excerpt.causes, cause] }, fits);
+    if (cause.isDecisive !== true || !excerpt.steps.some((step) => step.causes?.includes(cause))) continue;
+    let longer = dropFacts({ ...excerpt, causes: [...excerpt.causes, cause] }, fits);
+    for (const step of listRepeats(longer))
+      if (!fits(longer)) longer = { ...longer, steps: longer.steps.filter((each) => each !== step) };
     if (fits(longer)) excerpt = longer;
   }
   if (excerpt.steps.length < steps.length) return excerpt;
@@ -69,6 +71,16 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
     if (fits(longer)) excerpt = longer;
   }
   return excerpt;
+}
+
+/** Returns the steps in which a further node gets or loses its copy, the least important first. The lifelines show those too. */
+function listRepeats({ steps, causes }: Excerpt): StoryStep[] {
+  const hasMessage = (step: StoryStep): boolean => step.causes?.some((each) => causes.includes(each)) === true;
+  const isRepeat = (step: StoryStep): boolean =>
+    steps.some(({ fact, time }) => fact.kind === step.fact.kind && time < step.time);
+  return steps
+    .filter((step) => ["has-copy", "lost"].includes(step.fact.kind) && isRepeat(step) && !hasMessage(step))
+    .reverse();
 }
 
 function minStepsOf({ isOfCluster, finding, faults, interleaving }: Story): number {

@@ -11,6 +11,11 @@ export function isRoutineMessage({ data }: Pick<TraceRecord, "data">): boolean {
   return isHandshake(data) || (data.kind.startsWith("message-") && eventField(data, "routine") === true);
 }
 
+/** Whether a record is about a probe that keeps an idle connection alive, or about the answer to one. */
+export function isProbe({ data }: Pick<TraceRecord, "data">): boolean {
+  return isRoutineMessage({ data }) && eventField(data, "packet") === "raw";
+}
+
 /** Returns whether an event is about a packet that opens or closes a connection. */
 export function isHandshake(event: TraceRecord["data"]): boolean {
   return event.kind.startsWith("message-") && HANDSHAKE.has(eventField(event, "packet"));

@@ -62,6 +62,12 @@ export async function recordWrite(
   const { changes, stores, hasGap } = findCopies({ records, insides }, { key, value, group, isUnique }, end.event);
   if (hasGap || (stores.length === 0 && insides.stores.length > 0)) return undefined;
   if (!showsValues(run, insides, end.time) || (!isUnique && !changes.some(hasCopy))) return "unknown";
+  // A design may nest a value in an entry, where the samples do not find it.
+  const isUnsampled = (each: StoryRecord): boolean =>
+    is(each, "log-appended", "values-saved") &&
+    !changes.some((change) => change.host === each.host && change.copy !== "none") &&
+    run.contentOf(each)?.writes?.some((pair) => pair.value === value) === true;
+  if (isUnique && past.some(isUnsampled)) return "unknown";
   const hosts = [...scope.hosts, ...stores.map(({ host }) => host)];
   const nodes = run.machines.nodes.filter((node) => hosts.includes(node));
   return { record: { key, value, changes, nodes }, stores, cuts: insides.cuts, group };

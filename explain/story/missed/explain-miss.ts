@@ -12,10 +12,10 @@ import { showPath } from "../files/stored-change.ts";
 import { findBearing } from "../steps/stopped-messages.ts";
 import type { StoryCause } from "../story.ts";
 import type { ToldRun } from "../told-run.ts";
-import type { Cause, Had, Heard, Holders, Outcome } from "./facts.ts";
+import type { Cause, Had, Heard, Holders } from "./facts.ts";
 import { isReplicated, type MissCause } from "./find-cause.ts";
 import { HOLDING_STATES, isHeld, isLacked, listHoldings, type Holding, type Miss } from "./holdings.ts";
-import { findDeposed, leadOf, listSupport, readVote } from "./takeovers.ts";
+import { findDeposed, findOutdatedAnswer, leadOf, listSupport, readVote } from "./takeovers.ts";
 
 export interface Conclusion {
   readonly fact: Fact | undefined;
@@ -28,6 +28,8 @@ export interface Conclusion {
 interface Insight {
   readonly cause?: Cause | undefined;
   readonly heard?: Heard | undefined;
+  /** Why it still lacked the change, which counts only if no leader has done wrong. */
+  readonly lag?: Cause | undefined;
 }
 
 type Explanation = Pick<FactOf<"missed">, "cause" | "outcome">;
@@ -38,11 +40,13 @@ export function explainMiss(miss: Miss, found: MissCause, insight: Insight): Con
   const { cause, outcome } = leader
     ? explainTakeover(miss, found, leader, insight)
     : explainAnswer(miss, found, insight);
-  // The cause says itself what these stores had at the promise.
+  // The cause says itself what these stores had at the promise. The files of a former leader may keep what it has discarded.
+  const isFormer = run.askedNodes !== undefined && cause?.kind === "deposed" && cause.how !== "as-replaced";
   const isTold = ({ host, state }: Holding): boolean =>
     cause?.kind === "copies-lost"
       ? cause.when === "earlier" && state === "lost" && cause.hosts.includes(host)
-      : cause?.kind === "not-kept" && host === holding.host;
+      : (cause?.kind === "not-kept" && host === holding.host) ||
+        (isFormer && host === cause.host && cause.act !== "answered");
   const all = listHoldings(holdings, promise.reply);
   const holders: Holders = {
     kind: "holders",
@@ -91,21 +95,25 @@ function explainTakeover(miss: Miss, found: MissCause, leader: Reign, insight: I
   // Two leaders of one epoch make logs that look alike, which no voter can tell apart. A story of servers notes them.
   const shared = findSharedEpoch(miss, leader);
   const cause =
+    findOutdatedAnswer(miss.run, leader) ??
     (shared ? (miss.run.isCompiled ? undefined : shared) : findVotes(miss, leader)) ??
     describeLoss(miss, own, relied) ??
     deposed ??
     insight.cause ??
+    findEarlyConfirmation(miss) ??
     describeLoss(miss, relied[0], relied);
+  const isTold = isBeforePromise && cause?.kind === "deposed" && cause.successor === host;
+  if (isTold && cause.next?.epoch === leader.epoch) return { cause, outcome: [] };
   return { cause, outcome: [{ kind: "led-without", host, leader: leadOf(leader), isBeforePromise }] };
 }
 
 function explainAnswer(miss: Miss, { kind, holding }: MissCause, insight: Insight): Explanation {
   const { holdings, promise, answer, isCompared = false } = miss;
-  const { host, state, instead, isOnlyLogged } = holding;
+  const { host, state, instead } = holding;
   const [loss, promiser] = [describeLoss(miss, holding, [holding]), findPromiser(miss)];
   if (kind === "lost-before-reply") return { cause: loss, outcome: promiser ? [promiser] : [] };
   if (instead !== undefined) return { cause: { kind: "overwritten", host, old: instead }, outcome: [] };
-  const shown: Outcome = { kind: "shown-without", host, state: isOnlyLogged ? "only-logged" : state, isCompared };
+  const shown = describeAnswer(miss, holding);
   if (insight.cause) return { cause: insight.cause, outcome: insight.cause.kind === "skipped" ? [shown] : [] };
   if (loss) return { cause: loss, outcome: holdings.stores.length > 1 && !isCompared ? [shown] : [] };
   if (isCompared) return { cause: undefined, outcome: [shown] };
@@ -113,10 +121,35 @@ function explainAnswer(miss: Miss, { kind, holding }: MissCause, insight: Insigh
   const [heard, early] = miss.isLasting ? [] : [insight.heard, isHeld(holding) ? findNewLeader(miss) : undefined];
   const reader = findDeposed(holdings.reigns, answer, "answered");
   if (reader) return { cause: reader, outcome: heard ? [heard] : [] };
+  const unbacked = isReplicated(holdings, promise.reply) ? undefined : (promiser ?? findEarlyConfirmation(miss));
+  // A store that has only received a change may have refused it.
+  if (unbacked && state !== "synced" && state !== "unsynced" && state !== "applied")
+    return { cause: unbacked, outcome: isLacked(holding) ? [shown] : [] };
   if (early) return { cause: early, outcome: [] };
-  if (promiser && isLacked(holding) && !isReplicated(holdings, promise.reply))
-    return { cause: promiser, outcome: [shown] };
-  return { cause: undefined, outcome: heard ? [shown, heard] : [shown] };
+  if (insight.lag) return { cause: insight.lag, outcome: [] };
+  // Of a store whose copy is unknown, there is no more to say than the symptom does.
+  return { cause: undefined, outcome: [state === "unknown" && !shown.asked ? [] : shown, heard ?? []].flat() };
+}
+
+function describeAnswer({ holdings, answer, isCompared = false }: Miss, holding: Holding): FactOf<"shown-without"> {
+  const [{ host, state, isOnlyLogged }, asked] = [holding, answer.reply.host];
+  const relay = asked !== host && holdings.stores.includes(asked) && !isCompared && { asked };
+  return { kind: "shown-without", host, state: isOnlyLogged ? "only-logged" : state, isCompared, ...relay };
+}
+
+/** A message that a store had sent before a change was requested cannot confirm that change. */
+function findEarlyConfirmation({ run, holdings, promise, promisedBy }: Miss): Cause | undefined {
+  const { host, request, answer } = promise;
+  const trigger = arrivalBehind(run.trace, answer);
+  if (promisedBy !== "acknowledged" || trigger === undefined || isReplicated(holdings, promise.reply)) return undefined;
+  const heard = run.trace.records
+    .slice(request.index + 1, answer.index)
+    .filter((each) => each.host === host && isHeard(each) && each.data.from === trigger.data.from);
+  const { host: from, time } = sendingOf(run, trigger);
+  const isEarly = heard.includes(trigger) && heard.every((each) => sendingOf(run, each).index < request.index);
+  return isEarly && holdings.stores.includes(from)
+    ? { kind: "early-confirmation", host, from, age: request.time - time }
+    : undefined;
 }
 
 function findPromiser({ holdings, promise, promisedBy }: Miss) {

@@ -96,6 +96,14 @@ export type Cause =
       | { kind: "not-kept"; event: Received; state: "unstored" | "unapplied" }
       /** A new leader has the change, but answers without it `age` after its takeover. */
       | { kind: "new-leader"; host: string; age: number }
+      /** A store has heard from none that had the change. `from` sent the last message that it got, `age` before its answer. */
+      | { kind: "out-of-touch"; host: string; from?: string; age?: number; isPaused?: boolean }
+      /** A store that was away has heard from one with the change, `age` before its answer. Only it has the change `own`. */
+      | { kind: "not-caught-up"; host: string; from: string; age: number; own: Change | undefined }
+      /** A node has acknowledged a change upon a message that was sent `age` before the request arrived. */
+      | { kind: "early-confirmation"; host: string; from: string; age: number }
+      /** A node has taken over upon the answer to `asked`, although it had since sent `latest`. */
+      | { kind: "outdated-answer"; host: string; from: string; asked: Content; latest: Content }
       | { kind: "shared-epoch"; host: string; other: string; epoch: number }
       | { kind: "sent-nothing"; writer: string; host: string }
       | { kind: "overwritten"; host: string; old: string }
@@ -108,7 +116,14 @@ export type Outcome =
   | Heard
   | Readonly<
       | { kind: "led-without"; host: string; leader: Lead; isBeforePromise: boolean }
-      | { kind: "shown-without"; host: string; state: HoldingState | "only-logged"; isCompared: boolean }
+      /** `asked` is present if the client has asked another node, which has passed the read on. */
+      | {
+          kind: "shown-without";
+          host: string;
+          state: HoldingState | "only-logged";
+          isCompared: boolean;
+          asked?: string;
+        }
     >;
 
 /** A node has answered two leaders of one epoch. `write` is its last one before a restart in between. */

@@ -1,10 +1,11 @@
 /** Reads who took over, on whose answers, and who answered after its lead had ended. */
 import { contentText } from "../../contents/content-text.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
-import { isHeard, type StoryRecord } from "../../facts/events.ts";
+import { is, isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { findStepDown, findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
-import type { Change } from "../fact.ts";
+import { contentAt } from "../arrival.ts";
+import type { Change, FactOf } from "../fact.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Deposed, Lead, TookOver } from "./facts.ts";
 import type { Answer } from "./holdings.ts";
@@ -32,6 +33,29 @@ export function listSupport(run: ToldRun, { host, begin }: Reign): StoryRecord[]
   return run.trace.records
     .slice(since.index, trigger.index + 1)
     .filter((each) => isAlike(each) && readVote(run, each) !== false);
+}
+
+/** Returns undefined unless the answer upon which a node took over was sent before its last request of that type. */
+export function findOutdatedAnswer(run: ToldRun, { host, begin }: Reign): FactOf<"outdated-answer"> | undefined {
+  const trigger = arrivalBehind(run.trace, begin);
+  // Only a vote is bound to one request. A late reply to a heartbeat may rightly appoint a leader.
+  if (trigger === undefined || readVote(run, trigger) !== true) return undefined;
+  const sent = sendingOf(run, trigger);
+  const request = arrivalBehind(run.trace, sent);
+  if (request?.data.from !== host || request.data.name === undefined) return undefined;
+  const own = run.trace.records.slice(sent.index, begin.index).filter((each) => each.host === host);
+  const textOf = (record: StoryRecord): string => contentText(run.contentOf(record)?.body ?? null);
+  const latest = own
+    .filter((each) => is(each, "message-sent") && each.index < trigger.index && sendingOf(run, each) === each)
+    .findLast(({ data }) => data.name === request.data.name && data.to === sent.host);
+  // A node may repeat its request, and may read a newer answer together with the old one.
+  if (latest === undefined || textOf(latest) === textOf(request)) return undefined;
+  const isNewer = (each: StoryRecord): boolean =>
+    each.index > trigger.index && isHeard(each) && each.data.name === trigger.data.name;
+  if (own.some(isNewer)) return undefined;
+  const evidence = [trigger.index, latest.index];
+  const contents = { asked: contentAt(run, request), latest: contentAt(run, latest) };
+  return { kind: "outdated-answer", host, from: sent.host, ...contents, evidence };
 }
 
 /** Whether an answer says yes or no; undefined if it has no truth value, or both. */

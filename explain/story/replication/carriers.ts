@@ -6,6 +6,7 @@ import { arrivalBehind, chainBehind } from "../../facts/cause-chain.ts";
 import { hasPayload, is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { exchangeBehind, sendingOf } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
+import { isProbe } from "../../facts/traffic.ts";
 import { endOf } from "../clues.ts";
 import type { Cluster } from "./cluster.ts";
 import { contentText } from "../../contents/content-text.ts";
@@ -105,7 +106,7 @@ export class Carriers {
   /** Whether a record may have a change in it in a form that is not recognised. */
   mayHide(record: StoryRecord, change: RecordedOperation): boolean {
     const content = this.cluster.run.contentOf(record);
-    if (content === undefined) return true;
+    if (content === undefined) return !isProbe(record);
     return !this.isByValue(change) && (content.gaps !== undefined || this.unclear.has(this.indexOf(record)));
   }
 

@@ -8,6 +8,7 @@ import type { Heard } from "../missed/facts.ts";
 import { findCause, isReplicated, listNewReigns, type MissCause } from "../missed/find-cause.ts";
 import { isHeld, isLacked, listHoldings } from "../missed/holdings.ts";
 import type { Account, RecordedMiss } from "./cluster.ts";
+import { tellLag } from "./lagging-store.ts";
 import { tellLaterChange } from "./later-changes.ts";
 import { tellOlderValue } from "./older-value.ts";
 import { listAwaitedSteps, listDropSteps, listSpreadSteps } from "./spread-steps.ts";
@@ -22,7 +23,8 @@ export function followRecording(miss: RecordedMiss): Account {
   const { leader, turn, holding, losers } = cause;
   const older = leader ? undefined : tellOlderValue(miss, holding);
   const own = older?.cause ? older : tellLaterChange(cluster, holdings, holding.host, turn);
-  const conclusion = explainMiss(miss, cause, { cause: own.cause, heard: describeWait(miss, cause) });
+  const lag = leader || own.cause ? undefined : tellLag(miss);
+  const conclusion = explainMiss(miss, cause, { cause: own.cause, lag: lag?.cause, heard: describeWait(miss, cause) });
   const ofTurn = leader || older?.receipt ? [] : listAwaitedSteps(cluster, answer, []);
   // After a takeover without the change, its last copy may be removed even later than the read.
   const last = leader ? listHoldings(holdings, cluster.run.trace.records.at(-1) ?? turn) : [holding];
@@ -40,7 +42,7 @@ export function followRecording(miss: RecordedMiss): Account {
         const weight = record.index > turn.index ? Weight.IMPORTANT : Weight.FIRST;
         return stepAt(record, weight, { kind: "removes-copy", event: eventAt(record), change: holdings.name });
       }),
-      ...rankFirst([...own.clues, ...ofTurn, ...listPromiseSteps(miss, cause, older?.receipt)]),
+      ...rankFirst([...own.clues, ...ofTurn, ...(lag?.clues ?? []), ...listPromiseSteps(miss, cause, older?.receipt)]),
       ...(older?.clues ?? []),
       ...listDropSteps(cluster, holdings, holding.host, turn),
     ],
@@ -102,7 +104,12 @@ function describeWait({ cluster, promisedBy, answer }: RecordedMiss, { holding }
 function listTakeoverSteps(miss: RecordedMiss, leader: Reign | undefined): Clue[] {
   const { cluster, holdings, promise, answer } = miss;
   const { reigns, change, name } = holdings;
-  const begun = listNewReigns(miss);
+  // That another node leads on under a new number changes nothing for the one that answers.
+  const goesOn = (reign: Reign): boolean =>
+    reign.host !== answer.host &&
+    reign.begin.index > promise.answer.index &&
+    reigns.some(({ end }) => end === reign.begin);
+  const begun = listNewReigns(miss).filter((reign) => !goesOn(reign));
   const successor = leader ?? begun.findLast(({ begin }) => begin.index > promise.answer.index);
   const replacing = [promise, ...(leader ? [] : [answer])]
     .filter(({ host, request }) => reignAt(reigns, host, request) !== undefined)

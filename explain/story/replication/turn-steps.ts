@@ -11,7 +11,7 @@ import { isDown } from "../../facts/outages.ts";
 import { hearingStep, wroteAt } from "./spread-steps.ts";
 import type { Change } from "../fact.ts";
 import type { AnsweredBoth, CopyFact } from "../missed/facts.ts";
-import { leadOf, listSupport, takeoverOf } from "../missed/takeovers.ts";
+import { findOutdatedAnswer, leadOf, listSupport, takeoverOf } from "../missed/takeovers.ts";
 
 const MAX_TAKEOVERS = 3;
 
@@ -69,7 +69,8 @@ export function explainTwoLeaders(cluster: Cluster, hosts: readonly unknown[], e
     const senders = [...new Set(arrivals.map(({ data }) => String(data.from)))];
     return senders.length === 0 ? [] : [{ kind: "supported", host, senders }];
   };
-  const why = twice ? [twice.fact] : [...describeSupport(first, ofFirst), ...describeSupport(second, ofSecond)];
+  const cause = findOutdatedAnswer(cluster.run, first) ?? findOutdatedAnswer(cluster.run, second) ?? twice?.fact;
+  const why = cause ? [cause] : [...describeSupport(first, ofFirst), ...describeSupport(second, ofSecond)];
   const support = [...ofFirst, ...ofSecond];
   const steps = support.map((arrival) => hearingStep(cluster, arrival));
   const since = Math.min(first.begin.time, ...sendings(support).map(({ time }) => time));

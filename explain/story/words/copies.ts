@@ -38,7 +38,14 @@ export const COPY_WORDINGS: Wordings<CopyFact> = {
       phrase(fact.isWritten ? "cluster-older-came-back" : "cluster-older-came-later", fact),
     ]),
   "led-without": (fact) => phrase(fact.isBeforePromise ? "had-led-without" : "led-without", fact),
-  "shown-without": wordAnswer,
+  "shown-without": (fact) =>
+    join("sentences", [fact.asked ? phrase("read-passed-on", fact) : undefined, wordAnswer(fact)]),
+  "out-of-touch": (fact) =>
+    join("sentences", [
+      phrase("out-of-touch", fact),
+      fact.from ? phrase(fact.isPaused ? "last-heard-paused" : "last-heard", fact) : undefined,
+    ]),
+  "not-caught-up": (fact) => join("sentences", [phrase("not-caught-up", fact), fact.own && phrase("had-own", fact)]),
   "answered-both": ({ host, isRestarted, write }) => {
     if (!isRestarted) return phrase("cluster-supported-both", { host });
     const last = write ? wordWrite(write, "cluster-wrote-last") : phrase("cluster-wrote-nothing", { host });

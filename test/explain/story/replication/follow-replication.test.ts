@@ -77,6 +77,23 @@ test("a replaced primary that answers a read is named with both epochs", async (
   expect(stated(story, "led-without")).toBeUndefined();
 });
 
+test("a former primary that acknowledges a write is not said to have it", async () => {
+  const steps = [ask(600, "n0", write("v1")), ask(1800, "n1", READ)];
+  const story = await tell(primaryBackup("acknowledges-as-backup"), steps, [faultOn(["n0"], 50, 300, CUT_OFF)]);
+  expect(stated(story, "deposed")).toMatchObject({ host: "n0", act: "acknowledged", how: "after-stepping-down" });
+  expect(stated(story, "holders").groups.flatMap(({ hosts }) => hosts)).not.toContain("n0");
+});
+
+test("a backup that is cut off is told from one that has come back without catching up", async () => {
+  const steps = [ask(100, "n0", write("v1")), ask(600, "n2", READ)];
+  const cutOff = await tell(primaryBackup("backups-read"), steps, [faultOn(["n2"], 80, 900, CUT_OFF)]);
+  expect(stated(cutOff, "out-of-touch")).toMatchObject({ host: "n2", from: "n0", isPaused: false });
+
+  const back = await tell(primaryBackup("backups-read"), steps, [faultOn(["n2"], 80, 100, { kind: "kill" })]);
+  expect(stated(back, "not-caught-up")).toMatchObject({ host: "n2", from: "n0" });
+  expect(stepsOf(back, "received")).toMatchObject([{ host: "n2", content: { body: { type: "beat" } } }]);
+});
+
 test("a primary that leads again is not said to lack its own write, and its HTTP is quoted without headers", async () => {
   const steps = [ask(60, "n0", write("v1")), ask(600, "n0", READ)];
   const story = await tell(forgetfulPrimary(), steps, [faultOn(["n0"], 100, 50, { kind: "kill" })]);
@@ -188,7 +205,7 @@ test("a message that precedes every change of a key is not taken for its deletio
   expect(stepsOf(story, "received").flatMap(({ content }) => content.carries)).not.toContainEqual(
     stated(story, "holders").change,
   );
-  expect(stated(story, "shown-without")).toMatchObject({ state: "unknown" });
+  expect(stated(story, "shown-without")).toBeUndefined();
   expect(stated(story, "holders").groups.map(({ state }) => state)).toContain("unknown");
 });
 

@@ -63,6 +63,7 @@ const PRIMARY_BACKUP = `${BASE}
       if (!leads) return;
       leads = false;
       console.log("backup");
+      if (FLAW === "acknowledges-as-backup") return setTimeout(() => waiting.forEach((finish) => finish()), 20);
       console.log("discarding my data");
       fs.ftruncateSync(file);
       data.clear();
@@ -80,7 +81,7 @@ const PRIMARY_BACKUP = `${BASE}
     stored: ({ id }) => waiting.get(id)?.(),
   };
   function serve(method, key, value, answer) {
-    if (!leads) return answer(503);
+    if (!leads && !(FLAW === "backups-read" && method === "GET")) return answer(503);
     if (method === "GET") return answer(data.has(key) ? 200 : 404, data.get(key));
     const id = ++number, record = method === "POST" ? { key, add: Number(value), id } : { key, value };
     const replicate = () => peers.filter((peer) => FLAW !== "skips" || !(peer === "n1" && key === "k")).forEach((peer) => send(peer, { type: "change", epoch, id, record }));
@@ -221,6 +222,8 @@ export function primaryBackup(
     | "applies-twice"
     | "skips"
     | "passes-over"
+    | "backups-read"
+    | "acknowledges-as-backup"
     | "reads-alone",
   options: Partial<ServerOptions> = {},
 ): Design {
