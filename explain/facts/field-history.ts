@@ -114,17 +114,6 @@ function leafOf(value: unknown): TraceValue {
   return items.length === 0 || items.some((item) => typeof item === "object") ? undefined : items.join(" ");
 }
 
-/** Returns the value of a node's field after the last of these changes, or after the last one up to a moment. */
-export function fieldOf(
-  changes: readonly FieldChange[],
-  host: string,
-  path: StatePath,
-  { event = Infinity, time = Infinity }: Partial<Pick<FieldChange, "event" | "time">> = {},
-): TraceValue {
-  const own = changes.filter((each) => each.host === host && each.path === path);
-  return own.findLast((each) => each.event <= event && each.time <= time)?.after;
-}
-
 /** Returns the field in which a replica reports the last entry that it has applied. */
 export function appliedPath(group: number | undefined): string {
   return `${group === undefined ? "" : `groups.${group}.`}${"fields.applied" satisfies StatePath}`;

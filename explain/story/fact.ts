@@ -108,7 +108,7 @@ export const MACHINE_FIELDS: ReadonlySet<string> = new Set(
 
 /** Returns a fact and all facts within it. */
 export function listParts(fact: Fact): Fact[] {
-  const inner = Object.entries(fact).flatMap(([name, value]) => (name === "data" || name === "body" ? [] : value));
+  const inner = listValues(fact, (name) => name !== "data" && name !== "body");
   return [fact, ...inner.filter(isFact).flatMap(listParts)];
 }
 
@@ -120,17 +120,20 @@ export function isFact(value: unknown): value is Fact {
 export function machinesIn(fact: Fact, machines: readonly string[]): string[] {
   const named = listParts(fact).flatMap((part) => {
     const own = "message" in part ? part.message.params : "data" in part ? part.data : {};
-    return [...Object.entries(part), ...Object.entries(own ?? {})].flatMap(([name, value]) =>
-      MACHINE_FIELDS.has(name) ? value : [],
-    );
+    return [part, own ?? {}].flatMap((fields) => listValues(fields, (name) => MACHINE_FIELDS.has(name)));
   });
-  return [...new Set(named)].filter((each) => machines.includes(each));
+  return [...new Set(named)].flatMap((each) => machines.find((machine) => machine === each) ?? []);
+}
+
+/** Returns the values of some fields, with the items of a list in its place. */
+function listValues(fields: object, isWanted: (name: string) => boolean): unknown[] {
+  return Object.entries<unknown>({ ...fields }).flatMap(([name, value]) => (isWanted(name) ? value : []));
 }
 
 /** Whether two facts state the same, whichever records show them. */
 export function isSameFact(one: Fact, other: Fact): boolean {
   const state = (fact: Fact): string =>
-    JSON.stringify(fact, (name, value) => (name === "evidence" ? undefined : value));
+    JSON.stringify(fact, (name, value: unknown) => (name === "evidence" ? undefined : value));
   return one.kind === other.kind && state(one) === state(other);
 }
 

@@ -11,7 +11,7 @@ import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import type { Lifetime } from "../facts/lifetimes.ts";
-import { plainMessage, plainQuotation } from "../story/words/plain-names.ts";
+import { plainMessage, plainName, plainQuotation } from "../story/words/plain-names.ts";
 import { isFact, listParts, type Fact } from "../story/fact.ts";
 import type { Part } from "../story/words/phrase.ts";
 import type { StoryStep } from "../story/story.ts";
@@ -241,7 +241,7 @@ function quoteBody(run: IndexedRun, record: number, body: ContentValue): string 
 }
 
 function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {
-  if (typeof value === "string") return run.source.story?.names?.find(({ real }) => real === value)?.plain ?? value;
+  if (typeof value === "string") return plainName(run.source.story ?? {}, value);
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((item: ContentValue) => withPlainNames(run, item));
   return Object.fromEntries(

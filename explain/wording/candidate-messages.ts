@@ -27,18 +27,17 @@ export function candidatesFor(event: TraceEvent, params: Params): readonly Messa
 }
 
 /** Returns the candidates of the kinds whose template depends on their fields, or is not named after them. */
-// oxlint-disable-next-line complexity
 function listSpecialMessages(traced: TraceEvent, params: Params): Message[] {
   const among = (...ids: string[]): Message[] => toMessages(params, ...ids);
   const event = asDeclared(traced);
   switch (event.kind) {
     case "fault-began":
     case "fault-ended":
-      return describeFault(event as EventOf<"fault-began" | "fault-ended">, params);
+      return describeFault(event, params);
     case "disk-lost-name":
       return traced["olderIsBack"] === undefined ? [] : among("event-disk-lost-to-older");
     case "disk-lost-bytes":
-      return traced["sizeAfter"] === undefined ? [] : [describeLostBytes(event as EventOf<"disk-lost-bytes">, params)];
+      return traced["sizeAfter"] === undefined ? [] : [describeLostBytes(event, params)];
     case "directory-synced":
       // Paths begin at the top of the disk, so a reader would take "/" for the root directory of the program.
       return event.path === "/" ? among("event-data-directory-synced") : [];
@@ -68,7 +67,7 @@ function listSpecialMessages(traced: TraceEvent, params: Params): Message[] {
         ? []
         : among(`event-part-failed-${event.part}${event.frames === "" ? "" : "-at"}`);
     case "program-assertion-broken":
-      return [describeAssertion(event as EventOf<"program-assertion-broken">, params)];
+      return [describeAssertion(event, params)];
     case "message-dropped":
       // Without a `packet` field, the event means that a node ignored the message, not that the network lost it.
       return among("trace-message-ignored");

@@ -164,5 +164,5 @@ function tellFacts(inquiry: Inquiry, result: Experiment | undefined, suspected: 
     return { clues, why: undefined, damage, facts: [], leastWeight: Weight.IMPORTANT };
   // Only after a power loss would a reader suspect a sync.
   const isNews = !isNeedless || crashes.some((crash) => is(crash, "host-lost-power"));
-  return { clues, why: undefined, facts: [damage ?? [], (isNews && result) || []].flat() };
+  return { clues, why: undefined, facts: [damage ?? [], (isNews ? result : undefined) ?? []].flat() };
 }

@@ -182,7 +182,7 @@ function explainUnflushed(
   const synced = recordsIn(run, write.invoked, served.time).find((each) => is(each, "file-synced") && isOfLog(each));
   if (synced === undefined) return tell({ ...about, how: "unwritten-log" }, "SD-9");
   const isFollowed = recordsIn(run, write.invoked, read.invoked).some(
-    (each) => each.host === write.node && is(each, "key-stored") && Number(each.data.sequence) > position,
+    (each) => each.host === write.node && is(each, "key-stored") && each.data.sequence > position,
   );
   return isFollowed ? undefined : tell({ ...about, how: "unproven-log" }, "SD-7", synced);
 }

@@ -35,7 +35,8 @@ export function wordContent({ data, carries, body: whole }: Content, from?: stri
 
 /** The body of an HTTP message is often JSON. */
 function readText(text: string): ContentValue | undefined {
-  return text === "" ? undefined : (text.startsWith("{") && (decodedValue(encodeUtf8(text)) as ContentValue)) || text;
+  if (text === "") return undefined;
+  return ((text.startsWith("{") ? decodedValue(encodeUtf8(text)) : undefined) as ContentValue | undefined) ?? text;
 }
 
 function wordSubject({ data, carries }: Pick<Content, "data" | "carries">): Part {

@@ -48,7 +48,6 @@ export function plainNamesOf(
     const free = plains.filter((plain) => !taken.has(plain));
     return [...new Set(all)]
       .filter((real) => /\D/.test(real) && !reserved.includes(real) && !plains.includes(real))
-      .filter((real) => of === "client" || !(allKeys.has(real) && values.includes(real)))
       .filter((real) => isShown({ of, real, plain: "" }))
       .flatMap((real, at) => (free[at] === undefined ? [] : { of, real, plain: free[at] }));
   };

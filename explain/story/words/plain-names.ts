@@ -2,7 +2,7 @@
 import type { Message } from "../../../host/text/message.ts";
 import { isMessageId } from "../../../messages/english.ts";
 import { rankEpoch } from "../../facts/leaders.ts";
-import type { Story } from "../story.ts";
+import type { PlainName, Story } from "../story.ts";
 
 export type Naming = Partial<Pick<Story, "names" | "epochs" | "finding" | "explained">>;
 
@@ -14,13 +14,14 @@ const OF_PROSE =
   /(^|\.)(op|code|role|fault|decision|outcome|error|reason|invariant|assertion|statement|details|place|task|line|panic|frames|exchange|returned|path|former)$/;
 
 /** Returns what a story calls a machine. */
-export function plainHost({ names = [] }: Naming, host: string): string {
-  return names.find(({ of, real }) => of === "client" && real === host)?.plain ?? host;
+export function plainHost(naming: Naming, host: string): string {
+  return plainName(naming, host, "client");
 }
 
-/** Returns what a story calls a key or a value. */
-export function plainName({ names = [] }: Naming, name: string): string {
-  return names.find(({ of, real }) => of !== "client" && real === name)?.plain ?? name;
+/** @param of by default a key or a value. A name that is both is then left as it is. */
+export function plainName({ names = [] }: Naming, name: string, of?: PlainName["of"]): string {
+  const [found, other] = names.filter((each) => each.real === name && (of ? each.of === of : each.of !== "client"));
+  return found === undefined || other !== undefined ? name : found.plain;
 }
 
 /** Renames the keys and values in text that a design or a checker has put together. */
@@ -39,8 +40,8 @@ export function plainMessage(naming: Naming, { id, params }: Message): Message {
   const plain = Object.entries(params).map(([param, value]) => {
     if (typeof value === "number") return [param, OF_EPOCHS.test(param) ? rankEpoch(value, epochs) : value] as const;
     if (OF_PROSE.test(param) || isMessageId(value)) return [param, value] as const;
-    const rename = OF_CLIENTS.test(param) ? plainHost : plainName;
-    return [param, renameWords(value, (each) => rename(naming, each))] as const;
+    const of = OF_CLIENTS.test(param) ? "client" : (["key", "value"] as const).find((each) => param.endsWith(each));
+    return [param, renameWords(value, (each) => plainName(naming, each, of))] as const;
   });
-  return { id, params: Object.fromEntries(plain) };
+  return { id, params: Object.fromEntries<string | number>(plain) };
 }

@@ -22,8 +22,6 @@ const WORDINGS = {
   ...FILE_WORDINGS,
 } as Readonly<Record<string, (fact: Fact, naming: Naming) => Part>>;
 
-/** The slots that hold a client's key or value. A slot with the format `value` or `is` does so under any name. */
-const DATA_SLOTS: ReadonlySet<string> = new Set(["key", "otherKey", "value", "shown"]);
 /** The slots that quote a message, a file or a state, in which keys and values stand among other words. */
 const QUOTING_SLOTS: ReadonlySet<string> = new Set(["fields", "state", "before", "after", "added", "entry"]);
 
@@ -55,10 +53,10 @@ function fillTemplate(id: string, fields: object, own: object, naming: Naming): 
       params[name] = nested.id;
       for (const [slot, each] of Object.entries(nested.params)) params[`${name}.${slot}`] = each;
     } else if (typeof value === "number") params[name] = name === "epoch" ? rankEpoch(value, naming.epochs) : value;
-    else if (value !== undefined)
-      params[name] = [value]
+    else if (typeof value === "string" || Array.isArray(value))
+      params[name] = [value as string | string[]]
         .flat()
-        .map((each) => nameText(String(each), name, format, naming))
+        .map((each) => nameText(each, name, format, naming))
         .join(", ");
   }
   return { id, params };
@@ -66,7 +64,9 @@ function fillTemplate(id: string, fields: object, own: object, naming: Naming): 
 
 function nameText(text: string, slot: string, format: string, naming: Naming): string {
   if (MACHINE_FIELDS.has(slot)) return plainHost(naming, text);
-  if (DATA_SLOTS.has(slot) || format === "value" || format === "is") return plainName(naming, text);
+  if (slot === "key" || slot === "otherKey") return plainName(naming, text, "key");
+  if (slot === "value" || slot === "shown" || format === "value" || format === "is")
+    return plainName(naming, text, "value");
   return printable(QUOTING_SLOTS.has(slot) ? plainQuotation(naming, text) : text);
 }
 

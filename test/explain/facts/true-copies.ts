@@ -14,6 +14,7 @@ import { ownTopologies } from "../../../scenarios/definition/own-topologies.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
 import { listFacts, type Run } from "../story/told.ts";
+import { findFact } from "../story/find-fact.ts";
 
 export function register(id: string, design: Design): string {
   ownTopologies.add(id, completeTopology({ ...design, id }));
@@ -142,8 +143,8 @@ async function expectTrueWait(story: Story, why: FactOf<"write-held-back">, run:
 
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
 export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
-  const { promise, evidence } = listFacts(story).find((fact) => fact.kind === "missed");
-  const [reply, turn] = [promise.evidence, evidence].map(([index]) => run.trace.records[index]);
+  const { promise, evidence } = findFact(listFacts(story), "missed");
+  const [reply, turn] = [promise.evidence, evidence].map((cited: readonly number[]) => run.trace.records[cited[0]]);
   await expectTrueLifelines(story, run, [reply.event, turn.event]);
   for (const { host, copy } of lifelinesAt(story, reply)) {
     const state = promise.groups.find(({ hosts }) => hosts.includes(host))?.state;

@@ -15,6 +15,7 @@ import { OperationExecutor } from "../../../topologies/operations/operation-exec
 import { pattern, saying } from "../../support/saying.ts";
 import { listFacts, planOf, textOf, told } from "./told.ts";
 import { timeInStory } from "../../../terminal/print-story.ts";
+import { findFact } from "./find-fact.ts";
 
 type Result = Awaited<ReturnType<OperationHandler>>;
 type Serve = (...settings: Parameters<NonNullable<Design["serve"]>>) => OperationHandler | Promise<OperationHandler>;
@@ -107,9 +108,10 @@ test.each([
   ["JSON", encodeUtf8('{"version":2,"value":null}')],
 ])("a record in %s whose value is null is told as a deletion", { tags: ["slow"] }, async (_, mark) => {
   const { story } = await toldOf(ignoringDeletions(mark), storing, "nonlinearizable", { route: () => "node-1" });
-  const holders = listFacts(story).find(({ kind }) => kind === "holders");
+  const holders = findFact(listFacts(story), "holders");
   expect(holders).toMatchObject({ when: "acknowledged", change: { value: "nothing" } });
-  expect(holders.groups[0]).toMatchObject({ hosts: ["node-1"], state: expect.not.stringMatching("unstored") });
+  expect(holders.groups[0]).toMatchObject({ hosts: ["node-1"] });
+  expect(holders.groups[0].state).not.toBe("unstored");
 });
 
 test(
@@ -146,7 +148,7 @@ test(
     for (const seed of [1, 2, 3, 4]) {
       const plan = { ...planOf("hot-key", "raft:read-index", seed), topology: topology.id, faults: [] };
       const { story, text } = await told(plan, "nonlinearizable", topology);
-      const { value } = listFacts(story).find((fact) => fact.kind === "has-copy").change;
+      const { value } = findFact(listFacts(story), "has-copy").change;
       expect(text).toMatch(saying("event-client-found", { op: "read", key: "k00", value }));
     }
   },

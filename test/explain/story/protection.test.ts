@@ -18,7 +18,9 @@ import { untruths } from "./untruths.ts";
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
 function protectedBy(why: object, scenario: string, topology: string) {
   const tellSeed = (seed: number) => told(withOwnTimeout(planOf(scenario, topology, seed)), null);
-  return findSeed(tellSeed, ({ story }) => expect.objectContaining(why).asymmetricMatch(story?.why));
+  return findSeed(tellSeed, ({ story }) =>
+    (expect.objectContaining(why) as { asymmetricMatch(other: unknown): boolean }).asymmetricMatch(story?.why),
+  );
 }
 
 test(
@@ -100,7 +102,11 @@ test("a compaction race on raft:lease is told by a follower's read", { tags: ["s
 });
 
 test("the check of copies notices a sentence or a record that names the wrong nodes", { tags: ["slow"] }, async () => {
-  const run = await protectedBy({ kind: "kept", promise: expect.anything() }, "primary-disk-lost", "raft:read-index");
+  const run = await protectedBy(
+    { kind: "kept", promise: expect.anything() as unknown },
+    "primary-disk-lost",
+    "raft:read-index",
+  );
   const { story } = run;
   const steps = story.steps.map((step) =>
     step.fact.kind === "acknowledged" ? { ...step, fact: { ...step.fact, holders: story.copies.nodes } } : step,

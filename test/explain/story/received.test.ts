@@ -40,6 +40,14 @@ test("a message reads as its type and its writes, and then as the fields that ad
   `);
 });
 
+test("a name that is both a key and a value gets the plain name of its role", () => {
+  const both = [
+    { of: "key", real: "a", plain: "x" },
+    { of: "value", real: "a", plain: "1" },
+  ] as const;
+  expect(word(toChange({ key: "a", value: "a" }), { names: both }).params).toEqual({ key: "x", value: "1" });
+});
+
 test("a value that looks like a machine gets no lane", () => {
   const fact = received("{key,value} a", write, [toChange(write)]);
   expect(machinesIn(fact, ["node-1", "node-2", "node-3"])).toEqual(["node-2", "node-1"]);

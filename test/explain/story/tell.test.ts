@@ -12,6 +12,7 @@ import { saying } from "../../support/saying.ts";
 import { firstTold, listFacts, plainPlansOf, planOf, plansOf, textOf, told, withOwnTimeout, type Run } from "./told.ts";
 import { untrueOutcome } from "./untrue-outcome.ts";
 import { untruths } from "./untruths.ts";
+import type { FactOf } from "../../../explain/story/fact.ts";
 
 const kindsOf = ({ story, trace }: Awaited<ReturnType<typeof told>>): string[] =>
   story.steps.map(({ record }) => trace.records[record].data.kind);
@@ -38,7 +39,7 @@ describe("a value that is wrong", () => {
     });
     const facts = listFacts(story);
     const wipes = facts.filter((fact) => fact.kind === "event" && fact.data.kind === "host-wiped");
-    expect(wipes.filter(({ hosts }) => hosts.includes(write.node))).toHaveLength(1);
+    expect((wipes as FactOf<"event">[]).filter(({ hosts }) => hosts.includes(write.node))).toHaveLength(1);
     expect(facts).not.toContainEqual(expect.objectContaining({ kind: "stored", how: "copied", isUndone: true }));
   });
 
@@ -179,10 +180,11 @@ test("the check of stories notices a wrong value and a missing column", { tags: 
 });
 
 test("the check of stories notices a change that another node has shown early", { tags: ["slow"] }, async () => {
-  const { run } = CONCLUSIONS.find(({ id }) => id === "full-sync");
+  const { run } = CONCLUSIONS.find(({ id }) => id === "full-sync") as (typeof CONCLUSIONS)[number];
   const { story, ...traced } = await told(planOf(run.scenario, run.topology, run.seed));
   expect(story).toMatchObject({ cause: { isShownEarly: true }, why: { kind: "missed" } });
-  const why = { ...story.why, promise: { ...story.why.promise, host: "node-9" } };
+  const missed = story.why as FactOf<"missed">;
+  const why = { ...missed, promise: { ...missed.promise, host: "node-9" } };
   expect(untrueOutcome({ ...story, why }, traced)).toEqual(["nothing was shown early"]);
 });
 

@@ -2,6 +2,7 @@ import { effectsOf, observationsOf } from "../../../explain/facts/observations.t
 import { listParts } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
+import { findFact } from "./find-fact.ts";
 
 /** Checks what a story says about the data against its outcome, and returns what is wrong with it. */
 export function untrueOutcome(story: Story, run: TracedRun): string[] {
@@ -19,7 +20,7 @@ export function untrueOutcome(story: Story, run: TracedRun): string[] {
 
 /** Whether the node that the cause names answered a read with the followed write before that was acknowledged. */
 function wasShownEarly({ why, copies }: Story, { report: { operations } }: TracedRun): boolean {
-  const { host, change } = listParts(why).find((fact) => fact.kind === "holders");
+  const { host, change } = findFact(listParts(why), "holders");
   const writes = operations.filter((each) => effectsOf(each).some(({ key }) => key === change.key));
   return operations.some(
     (read) =>

@@ -61,7 +61,7 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   "took-over": ({ host, leader }, { record }) =>
     record.host === host && (record.data.kind !== "epoch-began" || record.data.epoch === leader.epoch),
   holders: ({ change: { key, value, of }, groups, evidence: [reply] }, { run }) => {
-    const before = run.trace.records.slice(0, reply + 1) as StoryRecord[];
+    const before = run.trace.records.slice(0, Number(reply) + 1) as StoryRecord[];
     const stores = before.filter(({ data }) => data.key === key && data.kind === "key-stored");
     const isCheckable = of === "write" && value !== "nothing" && stores.some(({ data }) => shows(data.value, value));
     // A node may also have got the value with a copy of the data.
@@ -80,7 +80,7 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   },
   acknowledged: ({ holders, nodes }, { past }) =>
     holders.length <= nodes &&
-    holders.every((host) => past.some((each) => each.host === host && /sync/.test(each.data.kind))),
+    holders.every((host) => past.some((each) => each.host === host && each.data.kind.includes("sync"))),
 };
 
 /** A long list is shown by its end. */

@@ -86,7 +86,7 @@ test("a quick read from a node that is cut off is explained by the cut", { tags:
   const { story, records = [] } = (await record(cut, write, read)) ?? {};
   expect(story).toMatchObject({
     cause: { kind: "read-without" },
-    why: { outcome: expect.arrayContaining([expect.objectContaining({ host: "node-2" })]) },
+    why: { outcome: expect.arrayContaining([expect.objectContaining({ host: "node-2" })]) as unknown },
   });
   expect(story?.steps.map((step) => records[step.record]?.data["fault"])).toContain("partition");
 });

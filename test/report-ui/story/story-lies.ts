@@ -21,9 +21,11 @@ type Records = readonly TraceRecord[];
 export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity): Lies {
   const film = new StoryFilm(run, focusOf(run, story));
   const words = wordsOf(film, "en");
-  const plain = (real: unknown): string => story.names?.find((name) => name.real === real)?.plain ?? String(real);
+  const plain = (real: unknown, of: string): string =>
+    story.names?.find((name) => name.real === real && name.of === of)?.plain ?? String(real);
   const write = findWrite(run, story);
-  const written = write && `${plain(write.key)} = ${write.op === "delete" ? "nothing" : plain(write.input)}`;
+  const written =
+    write && `${plain(write.key, "key")} = ${write.op === "delete" ? "nothing" : plain(write.input, "value")}`;
   const isLoss = story.harm?.harm === "lost-writes" && write !== undefined;
   let showsLoss = false;
   for (const [place, step] of story.steps.entries()) {
@@ -85,12 +87,12 @@ function canLoseCopy(node: string, value: unknown, past: Records): boolean {
   return stored >= 0 && own.slice(stored).some(({ kind }) => kind === "disk-lost-bytes");
 }
 
-function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real: unknown) => string): Lies {
+function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real: unknown, of: string) => string): Lies {
   const own = past.filter(({ host }) => host === id).map(({ data }) => data);
   const last = own.findLast(({ kind }) => /^host-(started|killed|lost-power|crashed|wiped)$/.test(kind))?.kind;
   if ((look === "down") !== (last !== "host-started")) yield `${id} is drawn as "${look}" after ${last}`;
   const pairOf = (data: TraceRecord["data"] | undefined): string =>
-    `${plain(data?.["key"])} = ${plain(data?.["value"])}`;
+    `${plain(data?.["key"], "key")} = ${plain(data?.["value"], "value")}`;
   const stored = past.filter(({ data }) => data.kind === "key-stored").map(({ data }) => pairOf(data));
   const held = shapes.filter((shape) => /^(key|logged|synced) /.test(shape.id));
   if (last === "host-wiped" && held.length > 0) yield `${id} has data on a wiped disk`;

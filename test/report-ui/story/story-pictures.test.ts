@@ -24,6 +24,7 @@ import { showsHazard } from "../../explain/story/shows-hazard.ts";
 import { expectTrueTo, firstRun, listFacts, planOf, plansOf } from "../../explain/story/told.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { liesOfStory } from "./story-lies.ts";
+import { findFact } from "../../explain/story/find-fact.ts";
 
 const SLOW = { tags: ["slow"] };
 
@@ -127,7 +128,7 @@ test(
 
     const { run: other } = await filmed({ ...plan, topology: "wal-stream:semi" });
     const again = new StoryFilm(other, focusIn(other, run, film.focus));
-    const { key, value } = listParts(story.why).find((part) => part.kind === "change");
+    const { key, value } = findFact(listParts(story.why), "change");
     expect(again.focus.write).toMatchObject({ key, value });
     const isAlone = (each: StoryFilm): boolean => {
       const { nodes } = each.at(each.focus.write?.answered ?? 0);

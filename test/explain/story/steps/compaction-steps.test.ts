@@ -10,6 +10,7 @@ import { completeTopology } from "../../../../topologies/definition/design.ts";
 import { OperationExecutor } from "../../../../topologies/operations/operation-executor.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { firstTold, listFacts, planOf, plansOf, tell, traceRun, type Run } from "../told.ts";
+import { findFact } from "../find-fact.ts";
 
 /** Returns the tables that are compacted in the steps of a story, when a terminal has room for as few as possible. */
 function listCompacted({ story, trace }: Run & { story: Story }): number[] {
@@ -24,7 +25,7 @@ test.each([
   ["table-stale", "open-table", "shared-disk:as-written"],
 ])("the shortest story of %s in %s has the compaction of the file", async (kind, scenario, topology) => {
   const run = await firstTold(plansOf(scenario, topology), { kind });
-  const { file } = listFacts(run.story).find((fact) => fact.kind === "file-gone");
+  const { file } = findFact(listFacts(run.story), "file-gone");
   expect(listCompacted(run)).toContain(Number.parseInt(file, 10));
 });
 
@@ -43,7 +44,7 @@ test("the shortest story of a value that came back has the compaction that dropp
   const runSeed = (seed: number) =>
     traceRun({ ...planOf("register", "single", seed), topology: topology.id, faults: [] }, undefined, topology);
   const run = await tell(await findSeed(runSeed, ({ hasTopic }) => hasTopic));
-  const { file, change, shown } = listFacts(run.story).find((fact) => fact.kind === "why-compacted");
+  const { file, change, shown } = findFact(listFacts(run.story), "why-compacted");
   expect([change, shown]).toMatchObject([
     { key: run.story.keys[0], value: NOTHING },
     expect.not.stringMatching(NOTHING),
