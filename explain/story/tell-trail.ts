@@ -4,12 +4,12 @@ import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import { accessesOf } from "../../runs/plans/operation-table.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
+import { findBeginning, is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { FieldChange } from "../facts/field-history.ts";
 import { clueAt, reportedBy, Weight, type Clue, type Trail } from "./clues.ts";
 import { compose, MAX_FOLLOWED, rankClues, type Body } from "./compose.ts";
 import { explainFiles, type FilesTrail } from "./files/explain-files.ts";
-import { hasHeldKey, lostFileClues } from "./files/lost-files.ts";
+import { explainNoSync, hasHeldKey, lostFileClues } from "./files/lost-files.ts";
 import { listFurther } from "./on-the-way/list-further.ts";
 import { keysOf } from "./on-the-way/operations.ts";
 import { markOverlaps } from "./on-the-way/overlaps.ts";
@@ -111,7 +111,10 @@ async function inquire(subject: Subject, found: Trail): Promise<Inquiry> {
       : undefined;
   const clues = [...followed, ...stores, ...(files?.clues ?? [])];
   const faults = await neededFaults(run, finding, clues, run.machines.nodes.length === 1 && files?.why !== undefined);
-  const trail = files === undefined ? found : addFiles(subject, found, files, isMissed);
+  const isOpen = isMissed && found.why === undefined && files === undefined;
+  const why = isOpen && write !== undefined ? explainNoSync(run, write, at) : undefined;
+  const ofFiles = why === undefined ? files : { clues: [], why: undefined, damage: why, facts: [] };
+  const trail = ofFiles === undefined ? found : addFiles(subject, found, ofFiles, isMissed);
   return { ...subject, trail, followed, at, write, isMissed, stores, files, faults };
 }
 
@@ -165,7 +168,11 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
   const [marked] = followed;
   const logged =
     run.isCompiled && !isRace && marked !== undefined ? programClues(run, finding, marked, inquiry.write) : [];
-  const ofProgram = logged.filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
+  // What a program logs at its healthy start adds nothing to a known cause of a wrong answer.
+  const since = trail.why === undefined || finding.operation === undefined ? 0 : findBeginning(run);
+  const ofProgram = logged
+    .filter(({ record }) => !is(record, "program-logged") || record.index >= since)
+    .filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
   return [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind];
 }
 
@@ -190,7 +197,7 @@ function listProgramActs({ run, finding, trail, at, faults }: Inquiry, isRace: b
   return [
     ...(key === undefined ? [] : listChangeSteps(run, key, at, times)),
     ...sqlErrorClues(run, finding),
-    ...operatorClues(run, at),
+    ...operatorClues(run, at, faults.allClues),
   ];
 }
 
@@ -201,6 +208,7 @@ function listFileLosses(
   // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
   const mayConcernFiles =
     trail.why === undefined ||
+    trail.why.kind === "unsynced" ||
     finding.kind === "node-crashed" ||
     own.some(({ record }) => is(record, "program-hangs")) ||
     (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??

@@ -11,6 +11,7 @@ import { followFiles, trailOf } from "./trails/follow-files.ts";
 import { followOutage, withOnlyDisk, followCalls } from "./trails/follow-outage.ts";
 import { followStall, isStall } from "./trails/follow-stall.ts";
 import { followValue } from "./trails/follow-value.ts";
+import { explainOlderSum } from "./trails/older-sum.ts";
 import { followProgramEnd, followReportedFailure } from "./steps/program-steps.ts";
 import { ILLUSTRATION_TITLE, titleOf } from "./words/title.ts";
 import { findCluster } from "./replication/cluster.ts";
@@ -42,7 +43,9 @@ export async function tellFinding(
   const cluster = await findCluster(run);
   const named = nameFinding(finding, judged, isBroken);
   const ofCluster = cluster && (await tellReplication(cluster, finding, found));
-  if (ofCluster !== undefined) return { ...ofCluster, ...named };
+  // The copies may show why a node had only an older sum. That the last reader lacks an increment says less.
+  const isVague = ofCluster?.explained === false || ofCluster?.cause?.kind === "read-without";
+  if (ofCluster !== undefined && !(isVague && found.why?.kind === "older-sum")) return { ...ofCluster, ...named };
   const trail = judged?.all === true ? withOnlyDisk(run, finding, found) : withStoppedClock(run, finding, found);
   const withRoles = async (event: number): Promise<readonly FieldChange[]> =>
     event > known
@@ -88,8 +91,8 @@ async function follow(run: ToldRun, finding: Finding): Promise<Trail> {
   if (isOfState) return followState(run, finding);
   const [trail, read] = [await followValue(run, finding), run.operations[operation]];
   const end = read?.readOnly === true && trail.why === undefined ? endOf(run, read) : undefined;
-  const lag = read && end && followStandby(run, read, end);
-  return lag === undefined ? trail : { ...trail, ...lag, clues: [...trail.clues, ...lag.clues] };
+  const more = read && end && (followStandby(run, read, end) ?? explainOlderSum(run, read));
+  return more === undefined ? trail : { ...trail, ...more, clues: [...trail.clues, ...more.clues] };
 }
 
 /**

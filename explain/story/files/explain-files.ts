@@ -14,7 +14,7 @@ import { findOwnCall } from "./find-reliance.ts";
 import { findDamage } from "./find-damage.ts";
 import { findStoredChange, listReturnedWrites, listWrites, showPath, type StoredChange } from "./stored-change.ts";
 import type { Fact } from "../fact.ts";
-import type { Damage, Experiment } from "./facts.ts";
+import type { Damage, Experiment, Unsynced } from "./facts.ts";
 import { isDown } from "../../facts/outages.ts";
 
 /** How many losses of one node have steps. "Why" tells the first, and its sentence about the experiment names all. */
@@ -24,8 +24,8 @@ export interface FilesTrail {
   readonly clues: readonly Clue[];
   /** Present only if an experiment has proved it. */
   readonly why: Fact | undefined;
-  /** What the only node has done to its files, if that accounts for the finding and no loss of unsynced data does. */
-  readonly damage?: Damage;
+  /** What the only node has done to its files, if the recording shows without an experiment that this is the cause. */
+  readonly damage?: Damage | Unsynced;
   readonly facts: readonly Fact[];
   /** What the program's other steps must weigh to be told too. Its log may say why it has discarded data. */
   readonly leastWeight?: number;
@@ -151,13 +151,13 @@ function tellFacts(inquiry: Inquiry, result: Experiment | undefined, suspected: 
     return { clues: [], why: undefined, facts: [] };
   const hosts = [findNodeOf(run, at), change?.operation.node, finding.host, ...run.machines.nodes];
   const host = hosts.find((each) => run.machines.nodes.some((node) => node === each)) ?? "";
-  const { damage, clues: own } = findDamage(run, host, change, end);
+  const { damage: found, clues: own } = findDamage(run, host, change, end);
   const read = run.operations.find((each) => each.returned?.time === at.time && endOf(run, each) === at);
-  const clues = [
-    ...own,
-    ...(change && read && !witness ? listReturnedWrites(run, read, host, at) : []),
-    ...suspected.map((clue) => ({ ...clue, weight: Weight.IMPORTANT })),
-  ];
+  const returned = change && read && !witness ? listReturnedWrites(run, read, host, at) : [];
+  const older = returned[0]?.fact;
+  const damage =
+    found?.how === "given-up" && older?.kind === "writes-returned" ? { ...found, olderIn: older.path } : found;
+  const clues = [...own, ...returned, ...suspected.map((clue) => ({ ...clue, weight: Weight.IMPORTANT }))];
   // Without a missing change, only a start that fails ties the state of a file to the finding.
   const isTied = change !== undefined || (propertiesOf(finding.kind).harms === undefined && crashes.length > 0);
   if (damage && isTied && (isNeedless || result?.outcome === "recurs") && run.machines.nodes.length === 1)

@@ -63,8 +63,11 @@ export type Damage = Readonly<{ kind: "damage"; host: string; key: string }> &
     | ({ how: "error-acknowledged" | "error-in-start" } & FailedCall)
     /** `isCertain` is false if the node has changed files, which may hold the change in an encoded form. */
     | { how: "unwritten"; isAcknowledged: boolean; isCertain: boolean; error: FailedCall | undefined }
-    /** `wasOverlooked` is true if the change was intact at a restart before that. */
-    | { how: "given-up"; path: string; act: GivingUp; wasOverlooked: boolean }
+    /**
+     * `wasOverlooked` is true if the change was intact at a restart before that. `olderIn` is the file that still had the
+     * value which a read has then returned.
+     */
+    | { how: "given-up"; path: string; act: GivingUp; wasOverlooked: boolean; olderIn?: string }
   >;
 
 export type FileFact =
@@ -73,6 +76,8 @@ export type FileFact =
   | Experiment
   | Damage
   | Readonly<
+      /** A program has ended right after a failed call. `left` is what its previous process had last done to that name. */
+      | ({ kind: "ended-after-call"; host: string; left: "created" | "removed" | undefined } & FailedCall)
       | { kind: "proven-loss"; loss: Unsynced; proof: Experiment }
       /** What a power loss has done to files. The timeline has `more` such events, whose paths lack `mountPoint`. */
       | { kind: "files-lost"; host: string; losses: readonly EventFact[]; more: number; mountPoint: string | undefined }

@@ -2,6 +2,8 @@
  * Tells what a run has recorded about the files of a finding for which no loss of unsynced data is to blame. Crashes and
  * failed calls need no clue here, because every story has them.
  */
+import { TextSearch } from "../../../runs/copies/text-search.ts";
+import type { FileEdit } from "../../contents/file-journal.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import {
   extentOf,
@@ -126,7 +128,7 @@ function tellError({ run, about }: NodeRecords, how: "error-acknowledged" | "err
   return { damage: { ...about, how, ...describeError(run, call) }, clues: clueAt(call, Weight.FIRST) };
 }
 
-function describeError(run: ToldRun, { data: { kind, path, code } }: StoryRecord): FailedCall {
+export function describeError(run: ToldRun, { data: { kind, path, code } }: StoryRecord): FailedCall {
   return { call: kind.replace(/-failed$/, ""), path: showPath(run, path), code: String(code) };
 }
 
@@ -242,13 +244,29 @@ function describeCopy(
   const isInRecovery = end === undefined || (isFileCall(end) && !life.slice(start).some(showsService));
   if (start >= 0 && isInRecovery) return { ...about, how: "overlooked" };
   if (end === undefined) return undefined;
-  // Only a value shows whether a compaction has kept the change, and a newer change of the key may rightly replace it.
+  // A newer change of the key may rightly replace this one.
   const isSuperseded = run.operations.some(
     (each) => each.key === operation.key && !each.readOnly && each.index > operation.index && each.invoked < end.time,
   );
-  if (by !== "value" || isSuperseded || !isFileCall(end)) return undefined;
+  if (isSuperseded || !isFileCall(end) || (by !== "value" && !isLastMention(node, change, copy, end))) return undefined;
   // The node may have reused the place only because its recovery had overlooked the change.
   return { ...about, how: "given-up", act: describeGivingUp(run, end), wasOverlooked: start >= 0 };
+}
+
+/**
+ * Whether a change without a value, such as a deletion, is gone at the next start. Any write that names its key until
+ * then may be a copy that a compaction has made.
+ */
+function isLastMention({ run, own }: NodeRecords, { key }: StoredChange, copy: StoredBytes, end: StoryRecord): boolean {
+  const start = own.find((record) => is(record, "host-started") && record.index > end.index);
+  if (start === undefined) return false;
+  const search = new TextSearch([key]);
+  // A program may write a page again in its place.
+  const isInPlace = ({ file, record }: FileEdit, at: number): boolean =>
+    file === copy.file && record < end.index && copy.position <= at && at < copy.position + copy.bytes.length;
+  return (run.fileEdits ?? [])
+    .filter(({ record, isWrite }) => isWrite && copy.written < record && record < start.index)
+    .every((edit) => search.findIn(edit.bytes).every(({ position }) => isInPlace(edit, edit.position + position)));
 }
 
 /** Returns the calls on files of the start or the request that a crash has interrupted. */

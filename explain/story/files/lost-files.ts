@@ -3,9 +3,12 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
 import { eventAt, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { isSync } from "../../facts/file-calls.ts";
 import { replacesDisk } from "../../facts/outages.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Fact } from "../fact.ts";
+import type { Unsynced } from "./facts.ts";
+import { showPath } from "./stored-change.ts";
 
 const MAX_DISKS = 3;
 const MAX_LOSSES = 5;
@@ -58,6 +61,36 @@ export function hasHeldKey(run: ToldRun, loss: StoryRecord, { key = "", invoked 
     .filter(({ host, data }) => host === loss.host && data.inode === loss.data.inode)
     .map((record) => run.contentOf(record))
     .some((content) => (content?.unsyncedKeys ?? content?.keys)?.includes(key) === true);
+}
+
+/**
+ * Explains the loss of a change that the only node has kept in files whose calls are not traced, such as a log of the
+ * building blocks. It needs no experiment, because no sync has covered the key since the request.
+ */
+export function explainNoSync(run: ToldRun, change: RecordedOperation, at: StoryRecord): Unsynced | undefined {
+  const { invoked, completed, outcome, key = change.f } = change;
+  if (run.machines.nodes.length > 1 || outcome !== "ok") return undefined;
+  const since = recordsIn(run, invoked, at.time);
+  const crash = since.find((record) => is(record, "disk-crashed"));
+  const loss = crash && lossesAt(run, crash).find((each) => hasHeldKey(run, each, change));
+  if (loss === undefined || loss.time < completed) return undefined;
+  // The sync of a new file's header covers no change.
+  const mayCover = (record: StoryRecord): boolean =>
+    is(record, "sync-failed", "sync-lied", "sync-interrupted") ||
+    (isSync(record) && (record.time > completed || run.contentOf(record)?.keys?.includes(key) === true));
+  if (since.some((record) => record.index < loss.index && mayCover(record))) return undefined;
+  return {
+    kind: "unsynced",
+    host: loss.host,
+    key,
+    call: "write",
+    path: showPath(run, loss.data.path),
+    folder: undefined,
+    sync: { how: "none" },
+    reliance: { how: "acknowledged" },
+    torn: undefined,
+    isWrittenBehind: false,
+  };
 }
 
 /** @param more how many further losses the crash had */

@@ -165,7 +165,7 @@ function listFailedDiskCalls(run: ToldRun, way: Way): Occurrence[] {
   );
 }
 
-function isFailure(record: StoryRecord): boolean {
+export function isFailure(record: StoryRecord): boolean {
   const { kind, injected, asked } = record.data;
   if (is(record, "sync-failed", "sync-lied", "transfer-short")) return true;
   if (kind === "file-written") return asked !== undefined;
@@ -173,7 +173,7 @@ function isFailure(record: StoryRecord): boolean {
 }
 
 /** Whether an error only tells a program what a path is, whether it exists or is empty, or that it is locked. */
-function isProbe(run: ToldRun, { host, index, data: { kind, code, path, injected } }: StoryRecord): boolean {
+export function isProbe(run: ToldRun, { host, index, data: { kind, code, path, injected } }: StoryRecord): boolean {
   if (injected !== false) return false;
   // A program that waits for a lock makes one call, which Faultline tries again and again.
   if (kind === "flock-failed") return true;

@@ -63,7 +63,7 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
     ...faults.allClues.slice(1),
     ...rankFirst(faults.allClues.filter(isLoss)),
     ...healings,
-    ...listOperatorSteps(cluster, account, at),
+    ...listOperatorSteps(cluster, account, at, faults),
   ];
   const recorded = toWhy({ ...account, isCause: account.isCause && !files });
   // The step of a read shows its sum, but not which sums were allowed.
@@ -101,10 +101,10 @@ function selectFaults({ run }: Cluster, faults: StoryFaults, { spans, clues }: A
   return showOnly(run, faults, active.slice(0, MAX_FAULTS + 1));
 }
 
-function listOperatorSteps({ run }: Cluster, { spans, clues }: Account, at: StoryRecord): Clue[] {
+function listOperatorSteps({ run }: Cluster, { spans, clues }: Account, at: StoryRecord, faults: StoryFaults): Clue[] {
   const takeover = clues.find(({ record }) => is(record, "epoch-began"))?.record ?? at;
   const since = Math.min(takeover.time, ...spans.map(([from]) => from));
-  return operatorClues(run, takeover)
+  return operatorClues(run, takeover, faults.allClues)
     .filter(({ record }, place) => place === 0 || record.time >= since)
     .map((clue) => ({ ...clue, weight: Weight.IMPORTANT }));
 }

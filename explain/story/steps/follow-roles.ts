@@ -54,12 +54,19 @@ export function roleClues({ trace }: ToldRun, fields: readonly FieldChange[], cl
 
 const MAX_SHOWN = 3;
 
-/** Returns its latest steps. If it reports none itself, a request stands for its promotion of a node. */
-export function operatorClues(run: ToldRun, at: StoryRecord): Clue[] {
+/**
+ * Returns its latest steps. If it reports none itself, a request stands for its promotion of a node.
+ *
+ * @param faults the steps of the story's faults, one of which may already tell that request
+ */
+export function operatorClues(run: ToldRun, at: StoryRecord, faults: readonly Clue[]): Clue[] {
   const records = recordsIn(run, 0, at.time);
   const reports = records.filter((record) => is(record, "operator-reported"));
   const orders = records.filter((record) => is(record, "operator-stops", "operator-restarts", "operator-reconfigures"));
-  const main = reports.at(-1) ?? findRequestBeforeTakeover(records);
+  const request = findRequestBeforeTakeover(records);
+  const order = records.findLast((record) => record.data.fault === "operator" && record.index < (request?.index ?? 0));
+  const isTold = faults.some(({ record }) => record === order && record.host === request?.data.node);
+  const main = reports.at(-1) ?? (isTold ? undefined : request);
   const others = [...reports.slice(0, -1), ...orders].sort((a, b) => b.index - a.index);
   return [main, ...others].flatMap((record) => clueAt(record, Weight.ESSENTIAL)).slice(0, MAX_SHOWN);
 }

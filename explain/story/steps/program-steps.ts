@@ -8,6 +8,10 @@ import { findAdapterResult, findNodeOf } from "../answering-node.ts";
 import { clueAt, eventAt, Weight, type Clue, type Trail } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { findBeginning, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { isFileCall, listChangedNames } from "../../facts/file-calls.ts";
+import { describeError } from "../files/find-damage.ts";
+import { showsService } from "../files/stored-change.ts";
+import { isFailure, isProbe } from "../on-the-way/list-further.ts";
 import { omitErrorsOfTransactions } from "../statements/failed-statement.ts";
 import type { ToldRun } from "../told-run.ts";
 import { MILLISECOND } from "../../../host/time.ts";
@@ -18,6 +22,8 @@ import { listLogSteps, listLoopSteps } from "./log-steps.ts";
 const MAX_LINES = 3;
 /** The time in which a program answers a request, and so notices that its client has hung up. */
 const AFTER_HANG_UP = 10 * MILLISECOND;
+/** The time in which a program gives up after a call has failed. */
+const AFTER_FAILURE = 10 * MILLISECOND;
 
 /** Tells how a program ended by itself; undefined if the node crashed in another way. */
 export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail | undefined {
@@ -33,16 +39,47 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   );
   // The end quotes a panic or a fatal line. Without either, the last words are all that the program has said of its end.
   const lastWords = fatal === undefined ? new Map(lines.map((line) => [line.data.stream, line])).values() : [];
+  const failed = explainFailedCall(run, own, end, lines);
   return {
     clues: [
       { record: end, weight: Weight.ESSENTIAL, wrong: true },
+      ...(failed?.clues ?? []),
       ...[...lastWords].flatMap((line) => clueAt(line, panic === undefined ? Weight.FIRST : Weight.ESSENTIAL)),
       ...failures.flatMap((call) => clueAt(call, Weight.FIRST)),
       ...clueAt(isStarting ? start : arrivalBehind(run.trace, end), Weight.ESSENTIAL),
     ],
-    // A line of a log is only evidence, and a call may have failed harmlessly, so neither is given as the cause.
-    why: panic === undefined ? undefined : eventAt(end),
+    why: failed?.why ?? ((panic ?? fatal) === undefined ? undefined : eventAt(end)),
     seen: eventAt(failures.at(-1) ?? end),
+  };
+}
+
+/** Gives as the cause of a program's end that its last call on a file has failed, and tells who had left that file so. */
+function explainFailedCall(
+  run: ToldRun,
+  own: readonly StoryRecord[],
+  end: StoryRecord,
+  lines: readonly StoryRecord[],
+): Trail | undefined {
+  const past = own.filter(({ index }) => index < end.index);
+  const call = past.findLast(
+    (each) => isFailure(each) || isFileCall(each) || showsService(each) || is(each, "host-started"),
+  );
+  if (call?.data.code === undefined || !isFailure(call) || end.time - call.time > AFTER_FAILURE) return undefined;
+  const path = String(call.data.path);
+  // Programs often look for files that need not exist, so such a call counts only if the log then names its file.
+  const name = path.slice(path.lastIndexOf("/") + 1);
+  const isNamed = lines.some(({ index, data }) => index > call.index && String(data.line).includes(name));
+  if (isProbe(run, call) && !isNamed) return undefined;
+  const error = describeError(run, call);
+  const naming = past.findLast((each) => listChangedNames(each).includes(path));
+  const starts = past.filter((each) => is(each, "host-started") && each.index > (naming?.index ?? 0));
+  const origin = starts.length === 1 ? naming : undefined;
+  const isCreation = origin !== undefined && (is(origin, "file-created") || origin.data.to === path);
+  const isInWay = origin !== undefined && error.code === (isCreation ? "EEXIST" : "ENOENT");
+  const left = isInWay ? (isCreation ? "created" : "removed") : undefined;
+  return {
+    clues: [call, isInWay ? origin : undefined].flatMap((record) => clueAt(record, Weight.FIRST)),
+    why: { kind: "ended-after-call", host: end.host, ...error, left, evidence: [call.index] },
   };
 }
 

@@ -26,6 +26,13 @@ export type FieldsChanged = Replica &
 /** What a node reports. One that has no role need not be down: it may still recover its data. */
 export type State = Readonly<{ kind: "state"; host: string; isDown: boolean; role?: string; fields: readonly Field[] }>;
 
+/**
+ * `other` has sent its peers `otherSum` for an acknowledged increment, and `host` has then sent a sum that lacks it.
+ * `sender` is present if `host` did so on a message that this node had sent before the operation began.
+ */
+type OlderSum = Readonly<Record<"host" | "other" | "key", string>> &
+  Readonly<{ kind: "older-sum"; sum: number; otherSum: number; isRead: boolean; sender: string | undefined }>;
+
 export type StateFact =
   | FieldsChanged
   | State
@@ -48,6 +55,7 @@ export type StateFact =
       | { kind: "why-reordered"; host: string; other: string; key: string }
       /** A read has a change of several keys at `otherKey`, and lacks it at `key`. */
       | { kind: "why-torn" | "why-half-stored"; key: string; otherKey: string }
+      | OlderSum
       | { kind: "why-twice"; host: string; key: string; value: string }
       | { kind: "why-refused-but-stored"; host: string; key: string; code: string }
       | { kind: "why-refused-but-read"; key: string; shown: string; code: string }

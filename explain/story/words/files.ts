@@ -9,6 +9,8 @@ export const FILE_WORDINGS: Wordings<FileFact> = {
   unsynced: wordUnsynced,
   experiment: wordExperiment,
   damage: wordDamage,
+  "ended-after-call": (fact) =>
+    join("sentences", [phrase("ended-after-call", fact), fact.left && phrase(`left-${fact.left}`, fact)]),
   "proven-loss": ({ loss, proof }) => join("sentences", [loss, proof]),
   "files-lost": ({ host, losses, more: count, mountPoint = "/" }) => {
     const more = count > 0 ? phrase("losses-more", { count }) : undefined;
@@ -53,7 +55,11 @@ function wordExperiment({ outcome, spared = [] }: Experiment): Part {
 }
 
 function wordDamage(fact: Damage): Part {
-  if (fact.how === "given-up" && fact.wasOverlooked) return phrase("damage-given-up-after-start", fact);
+  if (fact.how === "given-up")
+    return join("sentences", [
+      phrase(fact.wasOverlooked ? "damage-given-up-after-start" : "damage-given-up", fact),
+      fact.olderIn === undefined ? undefined : phrase("damage-older-kept", fact),
+    ]);
   if (fact.how !== "unwritten") return phrase(`damage-${fact.how}`, fact);
   const evidence = phrase(fact.isCertain ? "damage-no-call" : "damage-no-bytes");
   return join("sentences", [

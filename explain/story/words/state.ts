@@ -7,9 +7,14 @@ import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { Replica } from "../../facts/lineage.ts";
 import { messageOf } from "../../wording/record-message.ts";
 import type { FieldsChanged, State, StateFact, Stored } from "../trails/facts.ts";
-import { phrase, type Part, type Wordings } from "./phrase.ts";
+import { join, phrase, type Part, type Wordings } from "./phrase.ts";
 
 export const STATE_WORDINGS: Wordings<StateFact> = {
+  "older-sum": (fact) =>
+    join("sentences", [
+      phrase(fact.isRead ? "older-sum-read" : "older-sum", fact),
+      fact.sender === undefined ? undefined : phrase("older-sum-late", fact),
+    ]),
   stored: wordStored,
   differ: (fact) => {
     if (fact.entry === undefined) return phrase("differ", fact);

@@ -296,6 +296,12 @@ test.each<[string, Store, PlannedFault[], string[]]>([
   expect(told.story).toMatchObject({ explained: true, why: { kind: "damage" } });
 });
 
+test("a change that was overwritten before a restart is named, also if only its key can be recognized", async () => {
+  const save: Save = (files, record) => files.appendSynced("/log", record.replace(/=.*/, ";"), OpenFlag.TRUNCATE);
+  const { story } = await tellFirst({ save }, [atEnd(KILL)]);
+  expect(story.why).toMatchObject({ how: "given-up", key: "first", act: { how: "truncated", path: "/data/log" } });
+});
+
 test("an experiment in which the read no longer takes place proves nothing", async () => {
   const load = async (files: Files): Promise<string> => {
     if ((await files.read("/log")) !== "") throw new Error("cannot read any record");

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from "vitest";
 import type { Story } from "../../../../explain/story/story.ts";
-import { ask, faultOn, forgetfulPrimary, primaryBackup, quorums, tell, twoRounds } from "./servers.ts";
+import { ask, faultOn, forgetfulPrimary, ownSums, primaryBackup, quorums, tell, twoRounds } from "./servers.ts";
 import { listFacts } from "../told.ts";
 import { listParts, type Fact, type FactOf } from "../../../../explain/story/fact.ts";
 import { word } from "../../../../explain/story/words/word.ts";
@@ -250,4 +250,14 @@ test("an increment that a node has computed anew is shown with the refusal of it
   expect(stepsOf(story, "received").map(({ content }) => content.body)).toContainEqual(
     expect.objectContaining({ ok: false }),
   );
+});
+
+test("of two increments that were built on the same sum, the later one is named", async () => {
+  const add = (at: number, node: string) => ask(at, node, { op: "increment", key: "c", delta: 1 });
+  const story = await tell(
+    ownSums(),
+    [add(10, "n0"), add(30, "n2"), add(60, "n0"), add(100, "n2")],
+    [faultOn(["n2"], 50, 400, CUT_OFF)],
+  );
+  expect(story.why).toMatchObject({ kind: "older-sum", host: "n2", other: "n0", sum: 3, otherSum: 3, isRead: false });
 });

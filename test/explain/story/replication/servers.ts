@@ -179,6 +179,18 @@ const FORGETFUL = `
     answer(200);
   }).listen(80);`;
 
+/** Each node adds to the sum that it has, and sends the result to the others without waiting for them. */
+const OWN_SUMS = `${BASE}
+  function apply({ key, value }) { data.set(key, value); }
+  const handlers = { put: ({ key, value }) => save({ key, value }) };
+  function serve(method, key, body, answer) {
+    if (method === "GET") return answer(data.has(key) ? 200 : 404, String(data.get(key) ?? ""));
+    const value = method === "POST" ? (data.get(key) ?? 0) + Number(body) : body;
+    save({ key, value });
+    for (const peer of peers) send(peer, { type: "put", key, value });
+    answer(200);
+  }`;
+
 function createCluster(source: string, flaw: string, options: Partial<ServerOptions>): Design {
   const isRefused = (status: number) => (status === 503 ? { unavailable: "a backup" } : undefined);
   return designOf(source, {
@@ -211,6 +223,10 @@ const DELETIONS: Partial<ServerOptions> = {
 /** It purges a deletion that one node lacks, and computes an increment anew after a refusal. */
 export function twoRounds(): Design {
   return createCluster(TWO_ROUNDS, "", { ...COUNTERS, ...DELETIONS });
+}
+
+export function ownSums(): Design {
+  return createCluster(OWN_SUMS, "", COUNTERS);
 }
 
 export function primaryBackup(

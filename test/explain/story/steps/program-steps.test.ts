@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { OpenFlag } from "../../../../host/file-system.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { ProgramLog } from "../../../../programs/server/program-log.ts";
 import { eventAt } from "../../../../explain/story/clues.ts";
@@ -68,7 +69,7 @@ test("of a long log, a story quotes only the warnings that a healthy start lacks
   expect(listLogged(story)).toEqual(["[WARN] dropped record 9"]);
 });
 
-test("a failed start is told by its first fatal line, which is no cause, and not by a later error", async () => {
+test("a failed start is told by its first fatal line, and not by a later error", async () => {
   const survived = new Set<string>();
   const serve: Design["serve"] = async (host) => {
     const log = new ProgramLog(host, survived);
@@ -95,6 +96,24 @@ test.each(["panic: no log", "FATAL: no log"])("the step that every shortened sto
   };
   const story = await tellStory(serve, "node-crashed", "program-ended");
   expect(render(word(decisiveStep(story).fact), "en")).toContain(line);
+  expect(story).toMatchObject({ explained: true, why: { data: { kind: "program-ended" } } });
+});
+
+test("a program that ends on a file which its previous process has left behind is told so", async () => {
+  const serve: Design["serve"] = async (host) => {
+    const fs = host.fs("local");
+    try {
+      const file = await fs.open("/lock", OpenFlag.READ_WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE);
+      await file.write(new Uint8Array(1), 0, 1, 0);
+      await file.sync();
+    } catch {
+      throw new Error(new ProgramLog(host).reportEnd({ status: 1 }));
+    }
+    await fs.syncDirectory("/");
+    return () => Promise.resolve({ ok: true });
+  };
+  const { why } = await tellStory(serve, "node-crashed", "program-ended");
+  expect(why).toMatchObject({ kind: "ended-after-call", path: "/data/lock", code: "EEXIST", left: "created" });
 });
 
 test("a line from long before a silent exit is not given as its cause", async () => {
