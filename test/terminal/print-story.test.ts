@@ -74,3 +74,12 @@ test("a message that did not decide the finding is printed only beside the rows,
   const rows = { ofStep: () => 3, ofCause: () => undefined };
   expect(print(steps, { rows }).match(/← \w+/g)).toEqual(["← heartbeat", "← vote"]);
 });
+
+test("a decisive message takes the room of the steps in which further nodes get their copies", () => {
+  const message = { record: 0, sent: 0, fact: said("message"), isDecisive: true };
+  const copies = [1, 2, 3].map((rank) => ({ ...createStep(rank), time: rank, fact: { kind: "has-copy" } }));
+  const story: unknown = { finding: "lost-write", steps: [...copies, { ...createStep(0), causes: [message] }] };
+  const excerpt = fitStory(story as Story, ({ steps, causes }) => steps.length + 2 * causes.length <= 4, true);
+  expect(excerpt.causes).toEqual([message]);
+  expect(excerpt.steps.map(({ rank }) => rank)).toEqual([0, 1]);
+});

@@ -9,6 +9,7 @@ import { type Story } from "../../../explain/story/story.ts";
 import { storyOfRun } from "../../../explain/story/story-of-run.ts";
 import { word } from "../../../explain/story/words/word.ts";
 import { messageOf } from "../../../explain/wording/record-message.ts";
+import { openLog } from "../../../topologies/blocks/log.ts";
 import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import { completeTopology, type Design, type OperationHandler } from "../../../topologies/definition/design.ts";
 import { OperationExecutor } from "../../../topologies/operations/operation-executor.ts";
@@ -55,6 +56,21 @@ test("a cache is not said to read the primary's files because the cluster has a 
   );
   expect(textOf(story, "zh-CN")).not.toMatch(/文件|MANIFEST/);
   expect(story.steps.map(({ time }) => timeInStory(story.steps, time)).join("|")).toMatch(/^(−[\d.]+ ms\|)+0 ms$/);
+});
+
+test("a node is not said to lack a value that is nested in an entry of its log", async () => {
+  const nesting: Serve = async (host, config) => {
+    const [log, read] = [await openLog(host), await remembering(host, config)];
+    const caller = new NodeCaller(host);
+    return async (operation) => {
+      const { value } = await caller.execute("node-1", operation);
+      await log.append([{ partition: (operation as { key: string }).key, state: { mutation: { value } } }]);
+      return read(operation);
+    };
+  };
+  const { story } = await toldOf(storing, nesting, "nonlinearizable");
+  expect(story.copies).toBeUndefined();
+  expect(listFacts(story)).not.toContainEqual(expect.objectContaining({ state: "unstored" }));
 });
 
 test("an outdated read is told in plain words, also if the trace shows no stores", async () => {
