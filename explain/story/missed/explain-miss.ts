@@ -157,14 +157,16 @@ function findPromiser({ holdings, promise, promisedBy }: Miss) {
 }
 
 /** Returns undefined unless another node has led the epoch of the promise too, before a leader of a later one. */
-function findSharedEpoch({ holdings: { reigns }, promise: { host, request } }: Miss, leader: Reign): Cause | undefined {
-  const epoch = reignAt(reigns, host, request)?.epoch;
+function findSharedEpoch({ run, holdings: { reigns }, promise }: Miss, leader: Reign): Cause | undefined {
+  const own = reignAt(reigns, promise.host, promise.request);
+  if (own?.epoch === undefined || own.epoch === leader.epoch) return undefined;
+  const { host, epoch } = own;
   const other = reigns.find(
     (each) => each.epoch === epoch && each.host !== host && each.begin.index < leader.begin.index,
   );
-  return epoch === undefined || epoch === leader.epoch
-    ? undefined
-    : other && { kind: "shared-epoch", host, other: other.host, epoch };
+  if (other === undefined) return undefined;
+  const vote = findOutdatedAnswer(run, own) ?? findOutdatedAnswer(run, other);
+  return { kind: "shared-epoch", host, other: other.host, epoch, ...(vote && { vote }) };
 }
 
 /** A successor is new until it has completed a change of its own. */

@@ -78,9 +78,19 @@ export type Deposed = Readonly<{
   age?: number;
 }>;
 
+/** A node has taken over upon the answer to `asked`, although it had since sent `latest`. */
+type OutdatedAnswer = Readonly<{
+  kind: "outdated-answer";
+  host: string;
+  from: string;
+  asked: Content;
+  latest: Content;
+}>;
+
 /** Why a node lacks a change that was promised. */
 export type Cause =
   | Deposed
+  | OutdatedAnswer
   | Readonly<
       /** `when` is relative to the promise, and "got-later" means that the stores did not have the change then. */
       | ({
@@ -102,9 +112,7 @@ export type Cause =
       | { kind: "not-caught-up"; host: string; from: string; age: number; own: Change | undefined }
       /** A node has acknowledged a change upon a message that was sent `age` before the request arrived. */
       | { kind: "early-confirmation"; host: string; from: string; age: number }
-      /** A node has taken over upon the answer to `asked`, although it had since sent `latest`. */
-      | { kind: "outdated-answer"; host: string; from: string; asked: Content; latest: Content }
-      | { kind: "shared-epoch"; host: string; other: string; epoch: number }
+      | { kind: "shared-epoch"; host: string; other: string; epoch: number; vote?: OutdatedAnswer }
       | { kind: "sent-nothing"; writer: string; host: string }
       | { kind: "overwritten"; host: string; old: string }
       /** `purge` is a write about the key that no client had asked for. */

@@ -30,7 +30,7 @@ export const COPY_WORDINGS: Wordings<CopyFact> = {
   deposed: (fact) => phrase(`cluster-${fact.how}`, { ...fact, act: phrase(`cluster-act-${fact.act}`) }),
   "copies-lost": wordLoss,
   skipped: (fact) => phrase(fact.later ? "cluster-skipped" : "cluster-went-on", fact),
-  "shared-epoch": (fact) => phrase("cluster-both-led", fact),
+  "shared-epoch": (fact) => join("sentences", [phrase("cluster-both-led", fact), fact.vote]),
   "not-kept": (fact) => phrase(`copies-left-${fact.state}`, fact),
   "older-came": ({ purge, ...fact }) =>
     join("sentences", [
