@@ -99,7 +99,8 @@ export function explainRepetition(
   if (rewrite) twice.push({ kind: "wrote-twice", host, change, path: showPath(run, rewrite.data.path), isAnew });
   const interruption: CopyFact | undefined =
     summary?.fact ??
-    (reign
+    // A node that leads again after its restart has forgotten the change in the restart.
+    (reign && !(restart && reign.host === host)
       ? { kind: "took-over-between", host: reign.host, leader: leadOf(reign) }
       : restart && { kind: "restarted-between", host });
   // The reader must see that both writes have the same command, and whether it has a number.

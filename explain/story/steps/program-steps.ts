@@ -66,10 +66,19 @@ function explainFailedCall(
   );
   if (call?.data.code === undefined || !isFailure(call) || end.time - call.time > AFTER_FAILURE) return undefined;
   const path = String(call.data.path);
-  // Programs often look for files that need not exist, so such a call counts only if the log then names its file.
-  const name = path.slice(path.lastIndexOf("/") + 1);
-  const isNamed = lines.some(({ index, data }) => index > call.index && String(data.line).includes(name));
-  if (isProbe(run, call) && !isNamed) return undefined;
+  // Programs often look for files that need not exist, and a fatal line may have another reason. So such a call counts
+  // only if the program's last words name its file or its error.
+  const reason = end.data.panic ?? end.data.fatal;
+  const words =
+    reason === undefined ? lines.filter(({ index }) => index > call.index).map(({ data }) => data.line) : [reason];
+  const names = [path.slice(path.lastIndexOf("/") + 1), call.data.code];
+  const isNamed = words.some((line) =>
+    String(line)
+      .split(/[^\w.-]+/)
+      .some((each) => names.includes(each)),
+  );
+  const isDoubtful = isProbe(run, call) || (reason !== undefined && call.data.injected !== true);
+  if (isDoubtful && !isNamed) return undefined;
   const error = describeError(run, call);
   const naming = past.findLast((each) => listChangedNames(each).includes(path));
   const starts = past.filter((each) => is(each, "host-started") && each.index > (naming?.index ?? 0));

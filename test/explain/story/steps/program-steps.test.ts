@@ -116,6 +116,21 @@ test("a program that ends on a file which its previous process has left behind i
   expect(why).toMatchObject({ kind: "ended-after-call", path: "/data/lock", code: "EEXIST", left: "created" });
 });
 
+test("a failed call is not the cause of an end whose fatal line has another reason", async () => {
+  const serve: Design["serve"] = async (host) => {
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    const log = new ProgramLog(host);
+    await host
+      .fs("local")
+      .open("/", OpenFlag.READ_WRITE)
+      .catch(() => undefined);
+    for (const line of ["for key in data.items():", "RuntimeError: dictionary changed size"]) log.add(line);
+    throw new Error(log.reportEnd({ status: 1 }));
+  };
+  const { why } = await tellStory(serve, "node-crashed", "program-ended");
+  expect(why).toMatchObject({ kind: "event", data: { kind: "program-ended" } });
+});
+
 test("a line from long before a silent exit is not given as its cause", async () => {
   const serve: Design["serve"] = async (host) => {
     if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
