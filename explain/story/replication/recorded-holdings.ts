@@ -109,6 +109,8 @@ export class RecordedHoldings implements Holdings {
     if (!hasLeader || receipt === undefined || this.listCopies(host).length > 0) return undefined;
     return run.trace.records.slice(receipt.index, until).find((each) => {
       if (each.host !== host || !is(each, "file-written") || !this.carriers.namesOtherKey(each)) return false;
+      // What a leader gets from the others are their clients' requests, and not the log that follows the change.
+      if (reignAt(this.reigns, host, each) !== undefined) return false;
       const arrival = arrivalBehind(run.trace, each);
       return arrival !== undefined && arrival.index > receipt.index && stores.includes(String(arrival.data.from));
     });

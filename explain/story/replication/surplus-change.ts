@@ -96,7 +96,9 @@ export function explainRepetition(
   const senders = { from: String(begin.data.from), other: String(end.data.from) };
   const twice: CopyFact[] = [];
   if (second) twice.push({ kind: "got-twice", host, change, ...senders, age: end.time - begin.time });
-  if (rewrite) twice.push({ kind: "wrote-twice", host, change, path: showPath(run, rewrite.data.path), isAnew });
+  // A write to another file, such as a snapshot, may have only the effect of the change.
+  if (rewrite && (!second || rewrite.data.path === writes[0]?.data.path))
+    twice.push({ kind: "wrote-twice", host, change, path: showPath(run, rewrite.data.path), isAnew });
   const interruption: CopyFact | undefined =
     summary?.fact ??
     // A node that leads again after its restart has forgotten the change in the restart.
