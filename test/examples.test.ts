@@ -55,8 +55,10 @@ test.for([
   ["wall-clock", { usesWallClock: true }],
   ["no-write-back", { writesBack: false }],
 ] as const)("the story of the flaw %s names the replicas of a quorum, and no primary", SLOW, async ([name, flaw]) => {
-  const { steps } = await findLoss("hot-key", `./${name}.ts`, quorumStore(flaw), "nonlinearizable");
-  expect(steps).toMatch(/got Fetch \S+ → .* from (node-\d)[^]*got Fetch \S+ → .* from (?!\1)node-\d/);
+  const { run, steps } = await findLoss("hot-key", `./${name}.ts`, quorumStore(flaw), "nonlinearizable");
+  const messages = run.story.steps.flatMap(({ causes = [] }) => causes.map(({ fact }) => fact));
+  const replies = messages.filter(({ content }) => content.data.aboutType === "Fetch" && content.carries.length > 0);
+  expect(new Set(replies.map(({ from }) => from)).size).toBeGreaterThan(1);
   expect(steps).not.toMatch(/\bprimary/);
 });
 

@@ -70,6 +70,11 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
 
 /** Finds the write that "Why" is about. Only deletions can be equal, and the story is then about the last one. */
 function findWrite({ operations }: Recording, story: Story) {
+  const { why } = story;
+  if (why.kind === "seen-stale") {
+    const read = operations.find(({ completed }) => completed === decisiveStep(story).time);
+    return operations.find(({ key, completed }) => key === why.key && completed === read.invoked - why.age);
+  }
   const [{ key, value } = {}] = listParts(story.why).flatMap((part) => ("key" in part && "value" in part ? part : []));
   const equal = operations.filter(
     (each) => each.key === key && writtenBy(each) === (value === NOTHING ? null : (value ?? "")),
