@@ -37,7 +37,8 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
     const step = run.source.story?.steps[number - 1] as StoryStep;
     const { fact } = step;
     const isHere = step.time === time && step.hosts[0] === record.host;
-    if (isHere && fact.kind === "event") continue;
+    // A row has the content of its message anyway.
+    if (isHere && (fact.kind === "event" || fact.kind === "message-content")) continue;
     const around = isHere ? replaceEvent(fact, { id: AS_TRACED, params: { text: sentence } }) : undefined;
     const told = renderWorded(run, word(around ?? fact, run.source.story), language);
     if (around !== undefined || (isHere && isRetold(run, record, fact))) sentence = told;

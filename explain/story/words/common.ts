@@ -48,10 +48,12 @@ function wordReceived(fact: Received): Part {
   let got: Part = phrase("cause-got", { host, message, manner: manner && phrase(`cause-${manner}`, { age }) });
   const { reported, values, log } = state;
   const parts = [
-    ...[wordFields([reported, values])].filter((part) => part !== undefined),
-    ...(log === undefined ? [] : [phrase(log.last === undefined ? "cause-log" : "cause-log-end", log)]),
+    reported === undefined ? undefined : phrase("cause-reported", { what: wordFields(reported) }),
+    values === undefined ? undefined : phrase("cause-saved", { what: wordFields(values) }),
+    log && phrase(log.last === undefined ? "cause-log" : "cause-log-end", log),
   ];
-  if (parts.length > 0) got = phrase("cause-with-state", { host, got, state: parts });
+  const had = join("clauses", parts);
+  if (had !== undefined) got = phrase("cause-with-state", { host, got, state: had });
   if (length !== undefined) return phrase("cause-with-cut", { host, got, length });
   return decision === undefined ? got : phrase("cause-with-decision", { got, decision: wordEvent(decision) });
 }

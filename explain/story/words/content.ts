@@ -9,6 +9,7 @@ import { phrase, type Part } from "./phrase.ts";
 import { shortenHttp } from "../../wording/shorten-http.ts";
 import { encodeUtf8 } from "../../../host/utf8.ts";
 import { checkedMessage } from "../../../messages/english.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
 
 /** A longer list keeps only its ends. The row of the message in the timeline has all of it. */
 const MAX_ITEMS = 4;
@@ -26,7 +27,7 @@ export function wordContent({ data, carries, body: whole }: Content, from?: stri
     data?.from,
     data?.to,
   ];
-  const details = wordFields([body], [...header, ...carries.flatMap(({ key, value }) => [key, value])]);
+  const details = wordFields(body, [...header, ...carries.flatMap(({ key, value }) => [key, value])]);
   const what = wordSubject({ data, carries });
   if (what === undefined) return details;
   const sent = from === undefined ? what : phrase("content-from", { what, from });
@@ -44,18 +45,19 @@ function wordSubject({ data, carries }: Pick<Content, "data" | "carries">): Part
     return data && (isOnlyTransport(data.aboutType) ? checkedMessage("message-untyped") : nameMessageOf(data));
   const changes = carries.length > MAX_ITEMS ? phrase("content-changes", { count: carries.length }) : carries;
   if (data === undefined || isUntyped(data) || isOnlyTransport(data.aboutType)) return changes;
-  // The changes already name the key and the value.
-  const name = data.aboutKey === undefined ? data.name : data.aboutType;
-  return phrase("content-with", { name: nameMessageOf({ ...data, name, detail: undefined }), changes });
+  if (data.aboutKey === undefined) return phrase("content-with", { name: nameMessageOf(data), changes });
+  // A name such as "write x" lacks only the value, and "delete x" lacks nothing.
+  if (carries.every(({ value }) => value === NOTHING)) return nameMessageOf(data);
+  return phrase("content-of", { name: nameMessageOf({ ...data, name: data.aboutType, detail: undefined }), changes });
 }
 
 /**
- * Words the fields of some values as "term 8, last 5". Returns undefined if they have none.
+ * Words the fields of a value as "term 8, last 5". Returns undefined if it has none.
  *
  * @param known what the sentence says already. Fields with only that are left out.
  */
-export function wordFields(values: readonly (ContentValue | undefined)[], known: readonly unknown[] = []): Part {
-  const texts = values.flatMap((value) => (value === undefined ? [] : listFields(value, known)));
+export function wordFields(value: ContentValue | undefined, known: readonly unknown[] = []): Part {
+  const texts = value === undefined ? [] : listFields(value, known);
   return texts.length === 0 ? undefined : phrase("content-fields", { fields: [...new Set(texts)].join(", ") });
 }
 
