@@ -1,5 +1,5 @@
 import { decisiveStep, type StepCause, type Story, type StoryStep } from "../explain/story/story.ts";
-import type { Message } from "../host/text/message.ts";
+import type { Fact } from "../explain/story/fact.ts";
 
 /**
  * How much is printed of the statements: all, one line of each, one line of each that is not minor, one line of each that
@@ -11,7 +11,7 @@ export type StatementDetail = "whole" | "cut" | "important" | "marked" | "none";
 export interface Excerpt {
   readonly steps: readonly StoryStep[];
   readonly causes: readonly StepCause[];
-  readonly facts: readonly Message[];
+  readonly facts: readonly Fact[];
   readonly statements: StatementDetail;
   /** The number of lines after which a sentence is cut. */
   readonly sentenceLines: number;
@@ -45,7 +45,7 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   if (!fits(excerpt)) excerpt = { ...excerpt, sentenceLines: MAX_SENTENCE_LINES };
   excerpt = dropFacts(excerpt, fits);
   for (const step of steps.filter((each) => each !== decisiveStep(story)).reverse()) {
-    if (fits(excerpt) || excerpt.steps.length <= findMinSteps(story)) break;
+    if (fits(excerpt) || excerpt.steps.length <= minStepsOf(story)) break;
     excerpt = { ...excerpt, steps: excerpt.steps.filter((each) => each !== step) };
   }
   if (excerpt.steps.length === 1 && steps.length > 1 && showsRace(story, excerpt)) {
@@ -57,8 +57,10 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   // Who compares designs need not read their messages, but who looks for a bug does.
   const told = story.finding === undefined ? [] : story.steps.filter((step) => excerpt.steps.includes(step));
   for (const cause of told.flatMap(({ causes = [] }) => causes)) {
-    if (cause.isDecisive !== true) continue;
-    const longer = dropFacts({ ...excerpt, causes: [...excerpt.causes, cause] }, fits);
+    if (cause.isDecisive !== true || !excerpt.steps.some((step) => step.causes?.includes(cause))) continue;
+    let longer = dropFacts({ ...excerpt, causes: [...excerpt.causes, cause] }, fits);
+    for (const step of listRepeats(longer))
+      if (!fits(longer)) longer = { ...longer, steps: longer.steps.filter((each) => each !== step) };
     if (fits(longer)) excerpt = longer;
   }
   if (excerpt.steps.length < steps.length) return excerpt;
@@ -71,7 +73,17 @@ export function fitStory(story: Story, fits: (excerpt: Excerpt) => boolean, isBr
   return excerpt;
 }
 
-function findMinSteps({ isOfCluster, finding, faults, interleaving }: Story): number {
+/** Returns the steps in which a further node gets or loses its copy, the least important first. The lifelines show those too. */
+function listRepeats({ steps, causes }: Excerpt): StoryStep[] {
+  const hasMessage = (step: StoryStep): boolean => step.causes?.some((each) => causes.includes(each)) === true;
+  const isRepeat = (step: StoryStep): boolean =>
+    steps.some(({ fact, time }) => fact.kind === step.fact.kind && time < step.time);
+  return steps
+    .filter((step) => ["has-copy", "lost"].includes(step.fact.kind) && isRepeat(step) && !hasMessage(step))
+    .reverse();
+}
+
+function minStepsOf({ isOfCluster, finding, faults, interleaving }: Story): number {
   if (isOfCluster === true) return MIN_STEPS.ofCluster;
   const needsFault = finding !== undefined && (faults?.shown ?? 0) > 0 && interleaving?.isDecisive !== true;
   return needsFault ? MIN_STEPS.withFault : 0;

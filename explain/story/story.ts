@@ -4,8 +4,8 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import type { FindingKind, FindingName } from "../../runs/scenario.ts";
 import type { CopyRecord } from "../facts/copy-record.ts";
 import type { SharedEpoch } from "../facts/leaders.ts";
-import { formatTime } from "../../messages/format.ts";
 import type { SettingValue } from "../../topologies/definition/settings.ts";
+import type { Fact, Received, Rerun } from "./fact.ts";
 import type { Interleaving } from "./statements/interleave.ts";
 import type { CauseKind } from "../../scenarios/remedies.ts";
 
@@ -32,8 +32,7 @@ export interface StepCause {
   readonly record: number;
   /** The index of the record of its first sending. */
   readonly sent: number;
-  /** Gives its fields, and the receiver's state before it arrived. */
-  readonly message: Message;
+  readonly fact: Received;
   /** Present if it set off a step that decided the finding. A plain replay prints only such messages. */
   readonly isDecisive?: true;
 }
@@ -48,7 +47,7 @@ export interface StoryStep {
   readonly event?: number;
   /** The machines that the step names; the first is the one on which it happened. */
   readonly hosts: readonly string[];
-  readonly message: Message;
+  readonly fact: Fact;
   /** Whether this is the step in which the finding or the harm shows, also if the mode allows that harm. */
   readonly wrong: boolean;
   /** Its place in the order of importance, from 0. A terminal that lacks room leaves out the highest ranks. */
@@ -57,7 +56,7 @@ export interface StoryStep {
   readonly added?: "essential" | "optional";
   /** Present in the step of a safe run in which the design protects the data. */
   readonly protects?: true;
-  /** The indexes of the records that prove it; by default, its own. */
+  /** The indexes of the records that show it; by default, its own. */
   readonly evidence?: readonly number[];
   /** The messages after which a node took over, dropped a copy or answered, in order of time. */
   readonly causes?: readonly StepCause[];
@@ -82,8 +81,7 @@ export interface Remedy {
   /** A remedy is offered only if the same plan keeps that mode's promises, and no longer has the harm. */
   readonly holds: true;
   readonly cures: true;
-  /** States the outcome of the rerun. It may also name a mode that holds only because it promises less. */
-  readonly result: Message;
+  readonly result: Rerun;
 }
 
 /** What came of repeating on ext4 a plan in which files lost something on the strict POSIX disk. */
@@ -125,15 +123,13 @@ export interface Story {
   /** The statements of the transactions that it is about, if they tell more than the steps. */
   readonly interleaving?: Interleaving;
   /** The cause, what protected the data, or what was seen if the run does not show the cause. */
-  readonly why: Message;
-  /** Whether `why` names a cause. It does not if anything was left out. */
+  readonly why: Fact;
+  /** Whether `why` names a cause. */
   readonly explained: boolean;
-  /** Present if `why` names a cause in the data. The stories of earlier releases lack it. */
+  /** Present if `why` names a cause in the data. */
   readonly cause?: StoryCause | undefined;
-  /** The indexes of the records that prove `why` and the title. */
+  /** The indexes of the records that show `why`. */
   readonly evidence: readonly number[];
-  /** The ids of the sentences that were left out, because the run does not show all that they state. */
-  readonly omitted: readonly string[];
   readonly remedy: Remedy | undefined;
   /** Every machine that the story names, and a shared disk, in the order of a timeline's lanes. */
   readonly machines: readonly string[];
@@ -156,7 +152,7 @@ export interface Story {
   /** The copies of the write that was lost, missed or protected, if they are all known. */
   readonly copies?: CopyRecord | undefined;
   /** What stands between the steps and `why`, such as the count of the copies. */
-  readonly facts?: readonly Message[] | undefined;
+  readonly facts?: readonly Fact[] | undefined;
   /** Present if the plan also has the finding when no node gets the new build of a server. */
   readonly build?: "old";
   /** Present if it follows a change or an epoch through a cluster of servers, so that its steps need lanes. */
@@ -189,6 +185,11 @@ export interface StorySetting {
   readonly needed: boolean;
 }
 
+/** Whether a story is about a finding or a harm whose cause neither "Why" nor its statements show. */
+export function lacksCause({ explained, finding, harm, interleaving }: Story): boolean {
+  return !explained && interleaving?.isDecisive !== true && (finding ?? harm) !== undefined;
+}
+
 /** Returns the step in which the harm shows or the data is protected, or else the last one. */
 export function decisiveStep(story: Pick<Story, "steps"> | undefined): StoryStep | undefined {
   return story?.steps.find(({ wrong, protects }) => wrong || protects) ?? story?.steps.at(-1);
@@ -197,10 +198,4 @@ export function decisiveStep(story: Pick<Story, "steps"> | undefined): StoryStep
 /** Returns the steps that explain the result, without those that only complete the story. */
 export function chosenSteps(story: Pick<Story, "steps"> | undefined): StoryStep[] {
   return story?.steps.filter(({ added }) => added === undefined) ?? [];
-}
-
-/** Formats a time by its distance from the decisive step, where three digits tell the steps apart best: "−38.5 ms". */
-export function timeInStory(steps: readonly StoryStep[], time: number): string {
-  const since = time - (decisiveStep({ steps })?.time ?? 0);
-  return `${since < 0 ? "−" : since > 0 ? "+" : ""}${formatTime(Math.abs(since))}`;
 }

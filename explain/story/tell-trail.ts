@@ -4,12 +4,12 @@ import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";
 import { accessesOf } from "../../runs/plans/operation-table.ts";
 import type { Finding } from "../../runs/scenario.ts";
-import { is, recordsIn, type StoryRecord } from "../facts/events.ts";
+import { findBeginning, is, recordsIn, type StoryRecord } from "../facts/events.ts";
 import type { FieldChange } from "../facts/field-history.ts";
-import { clueAt, Weight, type Clue, type Trail } from "./clues.ts";
-import { compose, MAX_FOLLOWED, quoteFinding, rankClues, type Body } from "./compose.ts";
+import { clueAt, reportedBy, Weight, type Clue, type Trail } from "./clues.ts";
+import { compose, MAX_FOLLOWED, rankClues, type Body } from "./compose.ts";
 import { explainFiles, type FilesTrail } from "./files/explain-files.ts";
-import { hasHeldKey, lostFileClues } from "./files/lost-files.ts";
+import { explainNoSync, hasHeldKey, lostFileClues } from "./files/lost-files.ts";
 import { listFurther } from "./on-the-way/list-further.ts";
 import { keysOf } from "./on-the-way/operations.ts";
 import { markOverlaps } from "./on-the-way/overlaps.ts";
@@ -20,6 +20,7 @@ import { describeStruckProgram, focusFaults, neededFaults, type StoryFaults } fr
 import { listChangeSteps } from "./statements/application-steps.ts";
 import { sqlErrorClues } from "./statements/failed-statement.ts";
 import { focusOnRace, labelSteps, omitReplies, tellStatements } from "./statements/tell-statements.ts";
+import { withCompactions } from "./steps/compaction-steps.ts";
 import { cluesBehind, storeClues } from "./steps/follow-stores.ts";
 import { roleClues, operatorClues } from "./steps/follow-roles.ts";
 import { programClues } from "./steps/program-steps.ts";
@@ -54,7 +55,7 @@ interface Inquiry extends Subject {
 }
 
 export async function tellTrail(subject: Subject, found: Trail): Promise<Body> {
-  const inquiry = await inquire(subject, found);
+  const inquiry = await inquire(subject, withCompactions(subject.run, found));
   const { run, finding, trail, followed, at, files, faults } = inquiry;
   // The record of copies has the stores and the roles, which other stories look up in the trace and in a further run.
   const fields = await subject.fieldsUntil(trail.copies === undefined ? (at?.event ?? 0) : -1);
@@ -71,26 +72,25 @@ export async function tellTrail(subject: Subject, found: Trail): Promise<Body> {
     .flatMap((each) => run.operations[each] ?? []);
   const keys = trail.keys?.length ? trail.keys : operations.flatMap(keysOf);
   const spaces = operations.flatMap(accessesOf).map(({ space }) => space);
-  const sources = { ...run, fields, reported: finding.message };
   const story = compose(
-    sources,
+    run,
     {
       ...trail,
       facts: [...(trail.facts ?? []), ...describeStruckProgram(focused)],
-      seen: trail.seen ?? statements?.conclusion,
+      seen: trail.seen ?? statements?.conclusion ?? reportedBy(finding),
       clues: isRace ? omitReplies([...ofStatements, ...clues]) : [...clues, ...ofStatements],
     },
     trail.copies ? MAX_LIFELINE_STEPS : MAX_STEPS + Math.max(0, followed.length - MAX_FOLLOWED),
     (chosen) => listFurther(run, { keys, spaces }, focused, chosen, isRace ? "faults" : scopeOf(run)),
   );
   let { steps } = story;
-  if (isRace) steps = focusOnRace(sources, steps, interleaving);
-  else if (scopeOf(run) !== "faults") steps = markOverlaps(sources, steps);
+  if (isRace) steps = focusOnRace(run, steps, interleaving);
+  else if (scopeOf(run) !== "faults") steps = markOverlaps(run, steps);
   return {
     ...story,
-    ...(interleaving ? { interleaving, steps: labelSteps(sources, steps, interleaving) } : { steps }),
+    ...(interleaving ? { interleaving, steps: labelSteps(run, steps, interleaving) } : { steps }),
     faults: focused.summary,
-    claim: story.explained && files?.why === undefined ? trail.claim : undefined,
+    claim: story.explained && (files?.why ?? files?.damage) === undefined ? trail.claim : undefined,
   };
 }
 
@@ -101,18 +101,20 @@ async function inquire(subject: Subject, found: Trail): Promise<Inquiry> {
   const ranked = rankClues(found.clues.filter(({ weight }) => weight >= least));
   const followed = found.copies !== undefined || found.needsAllClues === true ? ranked : ranked.slice(0, MAX_FOLLOWED);
   const at = followed[0]?.record;
-  const write = run.operations[Number((found.seen ?? found.why)?.params["operation"] ?? finding.related?.[0])];
+  const write = found.missed?.change ?? run.operations[finding.related?.[0] ?? -1];
   const stores = found.copies === undefined ? storeClues(run, write, at) : [];
-  const isMissed =
-    at !== undefined && (found.seen?.params["operation"] !== undefined || judged?.harm === "lost-writes");
-  const witness = run.trace.records[Number(found.seen?.params["witnessRecord"])];
+  const isMissed = at !== undefined && (found.missed !== undefined || judged?.harm === "lost-writes");
+  const witness = found.missed?.witness;
   const files =
     at !== undefined && stores.length === 0 && needsExperiments(run, finding, found, isMissed)
       ? await explainFiles(run, { finding, at, missed: isMissed ? write : undefined, witness })
       : undefined;
   const clues = [...followed, ...stores, ...(files?.clues ?? [])];
   const faults = await neededFaults(run, finding, clues, run.machines.nodes.length === 1 && files?.why !== undefined);
-  const trail = files === undefined ? found : addFiles(subject, found, files, isMissed);
+  const isOpen = isMissed && found.why === undefined && files === undefined;
+  const why = isOpen && write !== undefined ? explainNoSync(run, write, at) : undefined;
+  const ofFiles = why === undefined ? files : { clues: [], why: undefined, damage: why, facts: [] };
+  const trail = ofFiles === undefined ? found : addFiles(subject, found, ofFiles, isMissed);
   return { ...subject, trail, followed, at, write, isMissed, stores, files, faults };
 }
 
@@ -126,12 +128,13 @@ function needsExperiments(run: ToldRun, { kind }: Finding, { why }: Trail, isMis
   return isMissed && why === undefined && (run.fileEdits?.length ?? 0) > 0;
 }
 
-/** An experiment's cause goes before any other. Without one, the facts about the files tell the first damage. */
-function addFiles({ finding }: Subject, trail: Trail, { why, facts }: FilesTrail, isMissed: boolean): Trail {
-  if (why === undefined) return { ...trail, facts: [...facts, ...(trail.facts ?? [])] };
+/** An experiment's cause goes before any other, and then the damage that a node has done to its own files. */
+function addFiles({ finding }: Subject, trail: Trail, files: FilesTrail, isMissed: boolean): Trail {
+  const why = files.why ?? files.damage;
+  if (why === undefined) return { ...trail, facts: [...files.facts, ...(trail.facts ?? [])] };
   // Only a workload's judge can say what its calls lack, so its sentence stays beside the cause.
-  const symptom = isMissed && trail.seen === undefined ? [quoteFinding(finding.message)] : [];
-  return { ...trail, why, cause: { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };
+  const symptom = isMissed && trail.seen === undefined ? [reportedBy(finding)] : [];
+  return { ...trail, why, cause: files.why && { kind: "experiment" }, facts: [...symptom, ...(trail.facts ?? [])] };
 }
 
 /** Among clues of equal weight, the earlier ones in this list get the room. */
@@ -145,7 +148,7 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
   );
   const roles = listRoles(inquiry, fields, [...(faults.summary.complete ? faults.clues : []), ...own, ...stores]);
   // A story with too many steps drops the last clues, so those that show two primaries at once come early.
-  const steps = [...own, ...roles.filter(({ message }) => message?.id === "story-role-shared"), ...stores, ...roles];
+  const steps = [...own, ...roles.filter(({ fact }) => fact?.kind === "role-shared"), ...stores, ...roles];
   // Look for no wrong decision behind a stall, whose marked step is only the end of the wait, or behind an allowed harm
   // whose cause is known.
   const isSettled = isStall(finding) || (!isBroken && trail.why !== undefined);
@@ -165,7 +168,11 @@ function listClues(inquiry: Inquiry, fields: readonly FieldChange[], shown: Stor
   const [marked] = followed;
   const logged =
     run.isCompiled && !isRace && marked !== undefined ? programClues(run, finding, marked, inquiry.write) : [];
-  const ofProgram = logged.filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
+  // What a program logs at its healthy start adds nothing to a known cause of a wrong answer.
+  const since = trail.why === undefined || finding.operation === undefined ? 0 : findBeginning(run);
+  const ofProgram = logged
+    .filter(({ record }) => !is(record, "program-logged") || record.index >= since)
+    .filter(({ weight }) => weight >= (files?.leastWeight ?? Weight.BACKGROUND));
   return [...leading, ...losses.slice(0, 1), ...ofProgram, ...losses, ...steps, ...behind];
 }
 
@@ -190,7 +197,7 @@ function listProgramActs({ run, finding, trail, at, faults }: Inquiry, isRace: b
   return [
     ...(key === undefined ? [] : listChangeSteps(run, key, at, times)),
     ...sqlErrorClues(run, finding),
-    ...operatorClues(run, at),
+    ...operatorClues(run, at, faults.allClues),
   ];
 }
 
@@ -201,6 +208,7 @@ function listFileLosses(
   // Beside a proven cause of another kind, such as a replica that lagged, the losses of files would only mislead.
   const mayConcernFiles =
     trail.why === undefined ||
+    trail.why.kind === "unsynced" ||
     finding.kind === "node-crashed" ||
     own.some(({ record }) => is(record, "program-hangs")) ||
     (trail.copies?.changes.some(({ lostBy }) => lostBy === "restart") ??

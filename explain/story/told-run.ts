@@ -30,11 +30,11 @@ export interface ToldRun extends TracedFacts, MessageFacts {
   readonly fileEdits?: readonly FileEdit[] | undefined;
   /** The statements that programs have sent over the network; undefined if contents were not recorded. */
   readonly databaseConnections?: readonly DatabaseConnection[] | undefined;
-  /** When Faultline made the files of the first start durable; undefined if it did not. */
-  readonly firstStartSyncedAt?: number | undefined;
   readonly faults: readonly FaultReport[];
   /** The fault that takes the primary away, if the story is about that hazard. It gets a step even if it is not needed. */
   readonly hazardFault?: FaultReport | undefined;
+  /** Whether a node has traced an event that Faultline does not know, such as one of a user's design. */
+  isUsersEvent(record: StoryRecord): boolean;
   /** Returns how the nodes' states changed up to a kernel event. Anything but the roles may need a further run. */
   fieldsUntil(event: number, only?: "roles"): Promise<readonly FieldChange[]>;
   /** Returns the samples of the nodes' logs and databases, at least up to a kernel event. */

@@ -1,4 +1,6 @@
+import { word } from "../story/words/word.ts";
 import type { Message } from "../../host/text/message.ts";
+import { isDecision } from "../../host/trace.ts";
 import { checkedMessage, english, isMessageId } from "../../messages/english.ts";
 import { printable } from "../../messages/printable.ts";
 import { render, say, type Language } from "../../messages/render.ts";
@@ -9,12 +11,15 @@ import { contentText } from "../contents/content-text.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import type { Lifetime } from "../facts/lifetimes.ts";
-import { plainMessage } from "../story/describe-story.ts";
+import { plainMessage, plainName, plainQuotation } from "../story/words/plain-names.ts";
+import { isFact, listParts, type Fact } from "../story/fact.ts";
+import type { Part } from "../story/words/phrase.ts";
 import type { StoryStep } from "../story/story.ts";
-import { labelFault } from "./glyph-label.ts";
+import { labelFault } from "../describe-fault.ts";
 import type { IndexedRun } from "./indexed-run.ts";
-import { isService, nameMessageOf } from "../wording/message-name.ts";
-import { AS_TRACED, messageOf, shownParams } from "../wording/record-message.ts";
+import { isService } from "../facts/traffic.ts";
+import { isUntyped, nameMessageOf, withoutPadding } from "../wording/message-name.ts";
+import { AS_TRACED, describeDecision, isComplete, messageOf, shownParams } from "../wording/record-message.ts";
 import type { RowText } from "./sequence.ts";
 import { shortenHttp } from "../wording/shorten-http.ts";
 
@@ -30,18 +35,14 @@ export function describeRecord(run: IndexedRun, record: TraceRecord, language: L
   const notes: string[] = [];
   for (const number of run.steps.get(index) ?? []) {
     const step = run.source.story?.steps[number - 1] as StoryStep;
-    const { id, params } = step.message;
+    const { fact } = step;
     const isHere = step.time === time && step.hosts[0] === record.host;
-    if (isHere && isPlainEvent(id)) continue;
-    const slot = findEventSlot(params);
-    if (isHere && slot !== undefined) {
-      const plain = plainMessage(run.source.story ?? {}, step.message).params;
-      sentence = printable(
-        render({ id, params: { ...plain, [slot]: AS_TRACED, [`${slot}.text`]: sentence } }, language),
-      );
-    } else if (isHere && isRetold(run, record, step.message)) {
-      sentence = renderPlainly(run, step.message, language);
-    } else notes.push(renderPlainly(run, step.message, language));
+    // A row has the content of its message anyway.
+    if (isHere && (fact.kind === "event" || fact.kind === "message-content")) continue;
+    const around = isHere ? replaceEvent(fact, { id: AS_TRACED, params: { text: sentence } }) : undefined;
+    const told = renderWorded(run, word(around ?? fact, run.source.story), language);
+    if (around !== undefined || (isHere && isRetold(run, record, fact))) sentence = told;
+    else notes.push(told);
   }
   const [call] = run.contents.of(run.serviceRequestAt(index)?.sent ?? index)?.calledAt ?? [];
   return {
@@ -67,29 +68,26 @@ function describeReference(run: IndexedRun, record: number, language: Language):
   return say(language, isRecorded ? "row-answers" : "row-follows", { event: request.sent });
 }
 
-function isRetold(run: IndexedRun, record: TraceRecord, { id, params }: Message): boolean {
+function isRetold(run: IndexedRun, record: TraceRecord, fact: Fact): boolean {
   const { data } = record;
-  if (isEvent(data, "key-stored")) return data.key === params["key"];
+  if (isEvent(data, "key-stored")) return listParts(fact).some((part) => "key" in part && part.key === data.key);
   // The step about a copy that a crash takes does not say what the disk has lost.
-  return RETOLD.test(data.kind) && id !== "story-copies-lost-crash" && !endsTruncation(run, record);
+  return RETOLD.test(data.kind) && !(fact.kind === "lost" && fact.how === "crash") && !endsTruncation(run, record);
 }
 
-/** Returns the parameter that holds the bare event in a step such as "{event} (down for 2 s)". */
-function findEventSlot(params: Message["params"]): string | undefined {
-  return Object.keys(params).find((name) => /^event(\.event)*$/.test(name) && isPlainEvent(params[name]));
-}
-
-/** A row has the content of its message anyway. */
-function isPlainEvent(id: unknown): boolean {
-  return id === "story-event" || id === "story-event-in-group" || id === "story-message-content";
+/** Puts a row's sentence in the place of the bare event in a step such as "{event} (down for 2 s)". */
+function replaceEvent(fact: Fact, sentence: Message): Part {
+  if (fact.kind === "event") return sentence;
+  const event = "event" in fact && isFact(fact.event) ? replaceEvent(fact.event, sentence) : undefined;
+  return event && ({ ...fact, event } as Fact);
 }
 
 /** Returns the sentence of a record with the run's own names. The reasons of a decision are left to its content. */
 // oxlint-disable-next-line complexity
 export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   const { host, data } = record;
-  const event = messageOf(data);
-  const id = event.id === "decided-with-reasons" ? String(event.params["decided"]) : event.id;
+  const event = isDecision(data) ? describeDecision(data).message : messageOf(data);
+  const { id } = event;
   const group = eventField(data, "group");
   const namesGroup = group === undefined || shownParams(id).some(({ name }) => name === "group");
   // The name of the clients' common machine is a plural, so it cannot be the subject of what one client does.
@@ -120,7 +118,7 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
     return checkedMessage("row-one-partition-ended", params);
   const write = findSyncedWrite(run, record.index);
   if (typeof write?.value === "string")
-    return checkedMessage(/\d\.log$/.test(String(params["path"])) ? "row-write-logged" : "row-write-synced", {
+    return checkedMessage(/\d\.log$/.test(String(eventField(data, "path"))) ? "row-write-logged" : "row-write-synced", {
       ...params,
       key: write.key,
       value: write.value,
@@ -160,31 +158,28 @@ function formsOf(data: TraceRecord["data"]): string[] {
   if (isEvent(data, "client-refused"))
     return data.code === "mismatch" ? [] : [`${kind}-${data.op === "read" ? "failed" : data.outcome}`];
   if (isEvent(data, "message-sent") && data.outcome !== undefined)
-    return [data.outcome === "reply" ? "reply" : "reply-with-outcome"];
+    return [data.outcome === "reply" && !isUntyped(data) ? "reply" : "reply-with-outcome"];
   if (isEvent(data, "message-sent") && data.packet === "syn") return ["connecting"];
   if (isEvent(data, "host-started")) return [eventField(data, "incarnation") === 1 ? kind : "host-restarted"];
-  if (isEvent(data, "fault-began", "fault-ended") && data.program !== undefined) return [`${kind}-${data.fault}`];
-  if (
-    isEvent(data, "fault-began", "fault-ended") &&
-    (data.fault === "operator" || String(eventField(data, "fault")).startsWith("clock-"))
-  )
-    return [];
-  if (isEvent(data, "fault-began") && ["upgrade", "rollback", "graceful-stop"].includes(data.fault)) return [];
+  if (isEvent(data, "fault-began", "fault-ended")) {
+    if (data.program !== undefined) return [`${kind}-${data.fault}`];
+    if (/^(operator$|clock-)/.test(data.fault)) return [];
+    if (kind === "fault-began" && ["upgrade", "rollback", "graceful-stop"].includes(data.fault)) return [];
+  }
   if (kind === "open-failed" && eventField(data, "code") === "EISDIR") return [];
   if (isEvent(data, "compaction-finished") && data.outputs === "") return [];
   return [kind];
 }
 
 function fitting(ids: readonly string[], params: Message["params"]): Message | undefined {
-  const id = ids.find((each) => isMessageId(each) && shownParams(each).every(({ name }) => name in params));
-  return id === undefined ? undefined : { id, params };
+  return ids.map((id) => ({ id, params })).find(isComplete);
 }
 
 /** Returns a word or two for the arrow of a record, or for its mark on a lane. */
 export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language: Language): string {
   const message = run.messages.byRecord[index];
   if (message === undefined) {
-    if (isEvent(data, "fault-began")) return printable(labelFault(data, language));
+    if (isEvent(data, "fault-began")) return printable(labelFault(data.fault, data.program, language));
     // Each group has its own terms, and one bar covers all groups of a node. Two nodes would seem to lead the same term.
     if (data.kind === "became-leader" && eventField(data, "group") !== undefined)
       return say(language, "lane-label-group-leader");
@@ -203,20 +198,19 @@ export function labelOf(run: IndexedRun, { index, data }: TraceRecord, language:
 
 /** An arrow has little room. A reply is known by its result, and a call of a shared disk points at its file. */
 function shortNameOf(data: TraceRecord["data"]): Message {
-  const whole = nameMessageOf(data);
   const { outcome, detail, aboutFile, aboutType } = data as EventOf<"message-sent">;
-  if (detail !== undefined) return checkedMessage("message-name", { name: whole.params["detail"] ?? detail });
+  if (detail !== undefined) return checkedMessage("message-name", { name: withoutPadding(detail) });
   if (outcome === "ok") return checkedMessage("lane-label-ok");
   const isOfFile = outcome === undefined && aboutFile !== undefined && aboutType !== undefined;
-  return isOfFile ? checkedMessage("message-name", { name: aboutType }) : whole;
+  return isOfFile ? checkedMessage("message-name", { name: aboutType }) : nameMessageOf(data);
 }
 
 function describeContent(run: IndexedRun, record: TraceRecord, language: Language): string {
   const { index, data } = record;
   if (storesLongValue(run, record)) return describeBody(run, index, language);
-  if (isEvent(data, "decided")) {
-    const { id, params } = plainMessage(run.source.story ?? {}, messageOf(data));
-    return id === "decided-with-reasons" ? `(${params["reasons"]})` : "";
+  if (isDecision(data)) {
+    const { reasons } = describeDecision(data);
+    return reasons === "" ? "" : `(${plainQuotation(run.source.story ?? {}, reasons)})`;
   }
   const message = run.messages.byRecord[index];
   // The sentences of these events already have the key and the value.
@@ -248,7 +242,7 @@ function quoteBody(run: IndexedRun, record: number, body: ContentValue): string 
 }
 
 function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {
-  if (typeof value === "string") return run.source.story?.names?.find(({ real }) => real === value)?.plain ?? value;
+  if (typeof value === "string") return plainName(run.source.story ?? {}, value);
   if (typeof value !== "object" || value === null) return value;
   if (Array.isArray(value)) return value.map((item: ContentValue) => withPlainNames(run, item));
   return Object.fromEntries(
@@ -257,5 +251,9 @@ function withPlainNames(run: IndexedRun, value: ContentValue): ContentValue {
 }
 
 function renderPlainly(run: IndexedRun, message: Message, language: Language): string {
-  return printable(run.withPlainFiles(render(plainMessage(run.source.story ?? {}, message), language)));
+  return renderWorded(run, plainMessage(run.source.story ?? {}, message), language);
+}
+
+function renderWorded(run: IndexedRun, message: Message, language: Language): string {
+  return printable(run.withPlainFiles(render(message, language)));
 }

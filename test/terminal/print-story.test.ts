@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { storyMessage } from "../../explain/story/clues.ts";
 import type { Interleaving } from "../../explain/story/statements/interleave.ts";
 import type { Story, StoryStep } from "../../explain/story/story.ts";
 import { say } from "../../messages/render.ts";
@@ -8,16 +7,16 @@ import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { saying } from "../support/saying.ts";
 
-const said = (text: string) => storyMessage("host", { host: text });
+const said = (text: string) => ({ kind: "reported", message: { id: text, params: {} } }) as const;
 
 function createStep(rank: number, text = `rank ${rank}`): StoryStep {
-  return { record: 0, time: 0, hosts: [`client-${rank}`], message: said(text), wrong: rank === 0, rank };
+  return { record: 0, time: 0, hosts: [`client-${rank}`], fact: said(text), wrong: rank === 0, rank };
 }
 
 function print(steps: StoryStep[], options: Parameters<typeof printStory>[2], interleaving?: Interleaving): string {
   const story: Partial<Story> = {
     finding: "lost-write",
-    title: said("title"),
+    title: said("title").message,
     steps,
     why: said("the cause"),
     explained: true,
@@ -67,11 +66,20 @@ test("a very long sentence is cut before any step is left out", () => {
 
 test("a message that did not decide the finding is printed only beside the rows, even if there is room", () => {
   const causes: StoryStep["causes"] = [
-    { record: 1, sent: 0, message: said("heartbeat") },
-    { record: 2, sent: 0, message: said("vote"), isDecisive: true },
+    { record: 1, sent: 0, fact: said("heartbeat") },
+    { record: 2, sent: 0, fact: said("vote"), isDecisive: true },
   ];
   const steps = [{ ...createStep(0), causes }];
   expect(print(steps, {}).match(/← \w+/g)).toEqual(["← vote"]);
   const rows = { ofStep: () => 3, ofCause: () => undefined };
   expect(print(steps, { rows }).match(/← \w+/g)).toEqual(["← heartbeat", "← vote"]);
+});
+
+test("a decisive message takes the room of the steps in which further nodes get their copies", () => {
+  const message = { record: 0, sent: 0, fact: said("message"), isDecisive: true };
+  const copies = [1, 2, 3].map((rank) => ({ ...createStep(rank), time: rank, fact: { kind: "has-copy" } }));
+  const story: unknown = { finding: "lost-write", steps: [...copies, { ...createStep(0), causes: [message] }] };
+  const excerpt = fitStory(story as Story, ({ steps, causes }) => steps.length + 2 * causes.length <= 4, true);
+  expect(excerpt.causes).toEqual([message]);
+  expect(excerpt.steps.map(({ rank }) => rank)).toEqual([0, 1]);
 });

@@ -1,13 +1,14 @@
-import type { Message } from "../../../host/text/message.ts";
 import type { StrikeReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
-import { withMountedPaths } from "../../wording/mounted-path.ts";
-import { messageOf } from "../../wording/record-message.ts";
-import { storyMessage, Weight, type Clue } from "../clues.ts";
+import { eventAt, Weight, type Clue } from "../clues.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { isSync } from "../../facts/file-calls.ts";
 import { replacesDisk } from "../../facts/outages.ts";
 import type { ToldRun } from "../told-run.ts";
+import type { Fact } from "../fact.ts";
+import type { Unsynced } from "./facts.ts";
+import { showPath } from "./stored-change.ts";
 
 const MAX_DISKS = 3;
 const MAX_LOSSES = 5;
@@ -50,7 +51,7 @@ export function lostFileClues(
       const record = losses[0] as StoryRecord;
       const listed = losses.slice(0, MAX_LOSSES);
       const count = lossesAt(run, record).length - listed.length;
-      return { record, weight: Weight.ESSENTIAL, message: tellLosses(run, record.host, listed, count) };
+      return { record, weight: Weight.ESSENTIAL, fact: tellLosses(run, record.host, listed, count) };
     });
 }
 
@@ -62,17 +63,38 @@ export function hasHeldKey(run: ToldRun, loss: StoryRecord, { key = "", invoked 
     .some((content) => (content?.unsyncedKeys ?? content?.keys)?.includes(key) === true);
 }
 
-/** @param count how many further losses the crash had */
-export function tellLosses(run: ToldRun, host: string, listed: readonly StoryRecord[], count = 0): Message {
-  const parts = listed.map((loss) =>
-    storyMessage("loss", { lossRecord: loss.index }, { event: describeLoss(run, loss) }),
-  );
-  if (count > 0) parts.push(storyMessage("losses-more", { count, listed: listed.length }));
-  const losses = parts.reduceRight((rest, first) => storyMessage("losses-list", {}, { first, rest }));
-  return storyMessage("losses", { host }, { losses });
+/**
+ * Explains the loss of a change that the only node has kept in files whose calls are not traced, such as a log of the
+ * building blocks. It needs no experiment, because no sync has covered the key since the request.
+ */
+export function explainNoSync(run: ToldRun, change: RecordedOperation, at: StoryRecord): Unsynced | undefined {
+  const { invoked, completed, outcome, key = change.f } = change;
+  if (run.machines.nodes.length > 1 || outcome !== "ok") return undefined;
+  const since = recordsIn(run, invoked, at.time);
+  const crash = since.find((record) => is(record, "disk-crashed"));
+  const loss = crash && lossesAt(run, crash).find((each) => hasHeldKey(run, each, change));
+  if (loss === undefined || loss.time < completed) return undefined;
+  // The sync of a new file's header covers no change.
+  const mayCover = (record: StoryRecord): boolean =>
+    is(record, "sync-failed", "sync-lied", "sync-interrupted") ||
+    (isSync(record) && (record.time > completed || run.contentOf(record)?.keys?.includes(key) === true));
+  if (since.some((record) => record.index < loss.index && mayCover(record))) return undefined;
+  return {
+    kind: "unsynced",
+    host: loss.host,
+    key,
+    call: "write",
+    path: showPath(run, loss.data.path),
+    folder: undefined,
+    sync: { how: "none" },
+    reliance: { how: "acknowledged" },
+    torn: undefined,
+    isWrittenBehind: false,
+  };
 }
 
-/** Describes a loss. A compiled program gets its own paths. */
-export function describeLoss({ mountPoint }: Pick<ToldRun, "mountPoint">, loss: StoryRecord): Message {
-  return messageOf(mountPoint === undefined ? loss.data : withMountedPaths(loss.data, mountPoint));
+/** @param more how many further losses the crash had */
+export function tellLosses({ mountPoint }: ToldRun, host: string, listed: readonly StoryRecord[], more = 0): Fact {
+  const evidence = listed.map(({ index }) => index);
+  return { kind: "files-lost", host, losses: listed.map((loss) => eventAt(loss)), more, mountPoint, evidence };
 }

@@ -1,8 +1,7 @@
 /** Completes the account of a finding with the faults, the logs and the files that belong to it. */
-import type { Message } from "../../../host/text/message.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { rankFirst, Weight, type Clue, type Trail } from "../clues.ts";
+import { rankFirst, reportedBy, Weight, type Clue, type Trail } from "../clues.ts";
 import { explainFiles } from "../files/explain-files.ts";
 import { describeStruckProgram, neededFaults, showOnly, type StoryFaults } from "../reruns/needed-faults.ts";
 import { operatorClues } from "../steps/follow-roles.ts";
@@ -10,7 +9,6 @@ import type { Account, Cluster } from "./cluster.ts";
 import { findAccount } from "./find-account.ts";
 import { addAnnouncements, listLogSteps, listLoopSteps } from "../steps/log-steps.ts";
 import { listHealingSteps } from "./turn-steps.ts";
-import { phrase } from "../missed/words.ts";
 import { SECOND } from "../../../host/time.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import { compose, type Body } from "../compose.ts";
@@ -34,7 +32,7 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
   const at = account?.clues.find(({ wrong }) => wrong)?.record;
   if (account === undefined || at === undefined) return undefined;
   const missed = account.unexplainedLoss;
-  const witness = run.trace.records[Number(found.seen?.params["witnessRecord"])];
+  const witness = found.missed?.witness;
   const examined = missed && (await explainFiles(run, { finding, at, missed, witness }));
   // Unless an experiment has proved it, the state of one node's file neither explains nor excuses a cluster's loss.
   const files = examined?.why === undefined ? undefined : examined;
@@ -65,10 +63,12 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
     ...faults.allClues.slice(1),
     ...rankFirst(faults.allClues.filter(isLoss)),
     ...healings,
-    ...listOperatorSteps(cluster, account, at),
+    ...listOperatorSteps(cluster, account, at, faults),
   ];
   const recorded = toWhy({ ...account, isCause: account.isCause && !files });
-  const { facts = (files ?? recorded).why ? describeSum(finding) : [] } = recorded;
+  // The step of a read shows its sum, but not which sums were allowed.
+  const isOfSum = finding.message.id === "finding-lost-increment" && (files ?? recorded).why !== undefined;
+  const { facts = isOfSum ? [reportedBy(finding)] : [] } = recorded;
   // If a change was read and then undone, the read that has returned it is the wrong one, and not the one that lacks it.
   const marked = (finding.name ?? finding.kind) === "dirty-read" ? (witness ?? at) : at;
   const trail: Trail = {
@@ -80,17 +80,11 @@ export async function tellReplication(cluster: Cluster, finding: Finding, found:
     keys: found.keys ?? [],
     turns: account.clues.flatMap(({ act }) => act?.event ?? []),
   };
-  const sources = { ...run, fields: [], reported: finding.message };
-  const story = compose(sources, trail, MAX_CLUSTER_STEPS, (chosen) =>
+  const story = compose(run, { ...trail, seen: trail.seen ?? reportedBy(finding) }, MAX_CLUSTER_STEPS, (chosen) =>
     listFurther(run, { keys: [], spaces: [] }, faults, chosen, "faults"),
   );
 
-  return { ...story, steps: markOverlaps(sources, story.steps), faults: faults.summary, isOfCluster: true };
-}
-
-/** The step of a read shows its sum, but not which sums were allowed. */
-function describeSum({ message: reported }: Finding): Message[] {
-  return reported.id === "finding-lost-increment" ? [phrase("result", {}, { reported })] : [];
+  return { ...story, steps: markOverlaps(run, story.steps), faults: faults.summary, isOfCluster: true };
 }
 
 /** Of the many faults of a plan that was not shrunk, this keeps those that were active while the finding was decided. */
@@ -107,10 +101,10 @@ function selectFaults({ run }: Cluster, faults: StoryFaults, { spans, clues }: A
   return showOnly(run, faults, active.slice(0, MAX_FAULTS + 1));
 }
 
-function listOperatorSteps({ run }: Cluster, { spans, clues }: Account, at: StoryRecord): Clue[] {
+function listOperatorSteps({ run }: Cluster, { spans, clues }: Account, at: StoryRecord, faults: StoryFaults): Clue[] {
   const takeover = clues.find(({ record }) => is(record, "epoch-began"))?.record ?? at;
   const since = Math.min(takeover.time, ...spans.map(([from]) => from));
-  return operatorClues(run, takeover)
+  return operatorClues(run, takeover, faults.allClues)
     .filter(({ record }, place) => place === 0 || record.time >= since)
     .map((clue) => ({ ...clue, weight: Weight.IMPORTANT }));
 }

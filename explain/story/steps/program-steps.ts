@@ -8,6 +8,10 @@ import { findAdapterResult, findNodeOf } from "../answering-node.ts";
 import { clueAt, eventAt, Weight, type Clue, type Trail } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { findBeginning, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import { isFileCall, listChangedNames } from "../../facts/file-calls.ts";
+import { describeError } from "../files/find-damage.ts";
+import { showsService } from "../files/stored-change.ts";
+import { isFailure, isProbe } from "../on-the-way/list-further.ts";
 import { omitErrorsOfTransactions } from "../statements/failed-statement.ts";
 import type { ToldRun } from "../told-run.ts";
 import { MILLISECOND } from "../../../host/time.ts";
@@ -18,6 +22,8 @@ import { listLogSteps, listLoopSteps } from "./log-steps.ts";
 const MAX_LINES = 3;
 /** The time in which a program answers a request, and so notices that its client has hung up. */
 const AFTER_HANG_UP = 10 * MILLISECOND;
+/** The time in which a program gives up after a call has failed. */
+const AFTER_FAILURE = 10 * MILLISECOND;
 
 /** Tells how a program ended by itself; undefined if the node crashed in another way. */
 export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail | undefined {
@@ -27,22 +33,62 @@ export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail |
   const start = own.findLast((record) => is(record, "host-started"));
   const isStarting = !own.some((record) => is(record, "node-ready") && record.incarnation === end.incarnation);
   const lines = linesBefore(run, host, end);
-  const fatal = lines.findLast(({ data }) => data.line === end.data.fatal);
+  const { panic, fatal } = end.data;
   const failures = own.filter(
-    (record) => record.time === time && is(record, "last-failed-call", "earlier-failed-call"),
+    (record) => fatal === undefined && record.time === time && is(record, "last-failed-call", "earlier-failed-call"),
   );
-  // Without a fatal line, the last words are all that the program has said of its end.
+  // The end quotes a panic or a fatal line. Without either, the last words are all that the program has said of its end.
   const lastWords = fatal === undefined ? new Map(lines.map((line) => [line.data.stream, line])).values() : [];
+  const failed = explainFailedCall(run, own, end, lines);
   return {
     clues: [
       { record: end, weight: Weight.ESSENTIAL, wrong: true },
-      ...(fatal === undefined ? failures : [fatal]).flatMap((line) => clueAt(line, Weight.FIRST)),
-      ...[...lastWords].flatMap((line) => clueAt(line, Weight.ESSENTIAL)),
+      ...(failed?.clues ?? []),
+      ...[...lastWords].flatMap((line) => clueAt(line, panic === undefined ? Weight.FIRST : Weight.ESSENTIAL)),
+      ...failures.flatMap((call) => clueAt(call, Weight.FIRST)),
       ...clueAt(isStarting ? start : arrivalBehind(run.trace, end), Weight.ESSENTIAL),
     ],
-    // A line of a log is only evidence, and a call may have failed harmlessly, so neither is given as the cause.
-    why: end.data.panic === undefined ? undefined : eventAt(end),
-    seen: eventAt(fatal ?? failures.at(-1) ?? end),
+    why: failed?.why ?? ((panic ?? fatal) === undefined ? undefined : eventAt(end)),
+    seen: eventAt(failures.at(-1) ?? end),
+  };
+}
+
+/** Gives as the cause of a program's end that its last call on a file has failed, and tells who had left that file so. */
+function explainFailedCall(
+  run: ToldRun,
+  own: readonly StoryRecord[],
+  end: StoryRecord,
+  lines: readonly StoryRecord[],
+): Trail | undefined {
+  const past = own.filter(({ index }) => index < end.index);
+  const call = past.findLast(
+    (each) => isFailure(each) || isFileCall(each) || showsService(each) || is(each, "host-started"),
+  );
+  if (call?.data.code === undefined || !isFailure(call) || end.time - call.time > AFTER_FAILURE) return undefined;
+  const path = String(call.data.path);
+  // Programs often look for files that need not exist, and a fatal line may have another reason. So such a call counts
+  // only if the program's last words name its file or its error.
+  const reason = end.data.panic ?? end.data.fatal;
+  const words =
+    reason === undefined ? lines.filter(({ index }) => index > call.index).map(({ data }) => data.line) : [reason];
+  const names = [path.slice(path.lastIndexOf("/") + 1), call.data.code];
+  const isNamed = words.some((line) =>
+    String(line)
+      .split(/[^\w.-]+/)
+      .some((each) => names.includes(each)),
+  );
+  const isDoubtful = isProbe(run, call) || (reason !== undefined && call.data.injected !== true);
+  if (isDoubtful && !isNamed) return undefined;
+  const error = describeError(run, call);
+  const naming = past.findLast((each) => listChangedNames(each).includes(path));
+  const starts = past.filter((each) => is(each, "host-started") && each.index > (naming?.index ?? 0));
+  const origin = starts.length === 1 ? naming : undefined;
+  const isCreation = origin !== undefined && (is(origin, "file-created") || origin.data.to === path);
+  const isInWay = origin !== undefined && error.code === (isCreation ? "EEXIST" : "ENOENT");
+  const left = isInWay ? (isCreation ? "created" : "removed") : undefined;
+  return {
+    clues: [call, isInWay ? origin : undefined].flatMap((record) => clueAt(record, Weight.FIRST)),
+    why: { kind: "ended-after-call", host: end.host, ...error, left, evidence: [call.index] },
   };
 }
 
@@ -105,7 +151,7 @@ export function listEndsBeforeHangs(past: readonly StoryRecord[], hangs: readonl
 export function programClues(
   run: ToldRun,
   finding: Finding,
-  { record: at, message }: Clue,
+  { record: at, fact }: Clue,
   write: RecordedOperation | undefined,
 ): Clue[] {
   const node = findNodeOf(run, at);
@@ -113,7 +159,7 @@ export function programClues(
   const loops = isOfProgress ? [...listLoopSteps(run, at), ...listConnectionSteps(run, at)] : [];
   return [
     ...loops,
-    ...clueAt(message?.id === "story-answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
+    ...clueAt(fact?.kind === "answer" ? undefined : findAdapterResult(run, at), Weight.ESSENTIAL),
     ...startClues(run, at, node, write),
     ...errorClues(run, at, node),
     ...clueAt(findHangUp(run, at), Weight.IMPORTANT),
@@ -141,11 +187,13 @@ function listLines(
   const rare = listLogSteps(run, [...hosts.map((host) => ({ ...at, host })), ...starts], since, until);
   const all =
     lines.length <= MAX_LINES ? omitErrorsOfTransactions(run, lines).filter(({ index }) => index <= until) : [];
-  return [
+  const clues = [
     // A failure that the program has survived already quotes its stack.
     ...rare.filter(({ record }) => !is(at, "handler-panicked") || "level" in record.data),
     ...all.reverse().map((record, age) => ({ record, weight: age === 0 ? Weight.IMPORTANT : Weight.HELPFUL })),
   ];
+  // The marked step quotes these lines itself.
+  return clues.filter(({ record: { data } }) => data.line !== at.data.fatal && data.line !== at.data.error);
 }
 
 /**

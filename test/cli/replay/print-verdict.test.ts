@@ -75,7 +75,9 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
   expect(verdict).toMatch(saying("data-harm-allowed", { harm: saying("harm-lost-writes-many", { count: /\d+/ }) }));
   expect(verdict).not.toMatch(/durable|holds/);
   // A step may go on in the next line, beside the lifelines.
-  expect(out.replaceAll(/\n\W+/g, " ")).toMatch(saying("story-message-carries", { key: "x", value: 1 }));
+  expect(out.replaceAll(/\n\W+/g, " ")).toMatch(
+    saying("story-message-carries", { change: "story-assignment", key: "x", value: 1 }),
+  );
 });
 
 test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {
@@ -115,4 +117,29 @@ test("a crash is said to leave the data unchecked only if the final reads did no
   expect(linesOf(report)[0]).toMatch(saying("data-is-unchecked-after-crash"));
   const { tested } = await runOn(scripted(registers, { promises }), writing);
   expect(linesOf({ ...report, tested })[0]).toMatch(saying("data-is-broken"));
+});
+
+test("a replay names the faults of its plan that were withheld", async () => {
+  const wipe = {
+    at: 0,
+    lasts: 1,
+    duringWrite: false,
+    on: { role: "node", choice: 0 },
+    fault: { kind: "wipe" },
+  } as const;
+  const report = await runOn(scripted(registers), { ...plan, faults: [wipe] });
+  expect(report.faults.map(({ fate }) => fate)).toEqual(["withheld"]);
+  expect(linesOf(report).join(" ")).toMatch(saying("summary-withheld", { count: 1, all: 1 }));
+});
+
+test("a lost write that also counts as a stale read gets one line", async () => {
+  const report = await runOn(
+    scripted(() => answered()),
+    plan,
+  );
+  const [found] = report.data.harms;
+  const evidence = { ...found.evidence, finding: { ...found.evidence.finding, name: "lost-write" } };
+  const harms = ["lost-writes", "stale-reads"].map((harm) => ({ ...found, harm, evidence, allowed: false }));
+  const linesWith = (some: unknown[]) => linesOf({ ...report, data: { state: "broken", harms: some } } as RunReport);
+  expect(linesWith(harms)).toEqual(linesWith(harms.slice(0, 1)));
 });

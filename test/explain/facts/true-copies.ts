@@ -1,12 +1,11 @@
 /** Compares stories with the bytes on the simulated disks and with the trace. It shares no code with the recorder. */
 import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import type { Message } from "../../../host/text/message.ts";
 import { printStory } from "../../../terminal/print-story.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
 import type { CopyRecord } from "../../../explain/facts/copy-record.ts";
-import { render, say } from "../../../messages/render.ts";
 import { lifelinesAt } from "../../../explain/story/copies/record-write.ts";
+import type { Fact, FactOf } from "../../../explain/story/fact.ts";
 import type { Story } from "../../../explain/story/story.ts";
 import type { TracedRun } from "../../../explain/story/story-of-run.ts";
 import { filesAt, type OpenedFiles } from "../../../runs/files-at.ts";
@@ -14,8 +13,8 @@ import { buildWorld } from "../../../runs/world.ts";
 import { ownTopologies } from "../../../scenarios/definition/own-topologies.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { completeTopology, type Design } from "../../../topologies/definition/design.ts";
-import { pattern, saying } from "../../support/saying.ts";
-import { listIds, listParts, textOf, type Run } from "../story/told.ts";
+import { listFacts, type Run } from "../story/told.ts";
+import { findFact } from "../story/find-fact.ts";
 
 export function register(id: string, design: Design): string {
   ownTopologies.add(id, completeTopology({ ...design, id }));
@@ -107,89 +106,49 @@ function listValues({ operations }: TracedRun["report"]): string[] {
   return operations.flatMap(({ input }) => input).filter((each) => typeof each === "string");
 }
 
-/** Returns the nodes whose disks would keep a value if the power failed after an event. */
-async function findDurable(story: Story, run: TracedRun, value: string, event: number) {
-  const storage = await searchStorage(run, value, event);
-  return story.copies.nodes.filter((node) => storage.get(node).durable);
-}
-
-/** Reads what a safe story says about copies, and compares it with the record, the disks and the history. */
+/** Compares what a safe story says about copies with the record, the disks and the history. */
 export async function expectTrueProtection(story: Story, run: TracedRun): Promise<void> {
-  if (story.why.id === "story-copies-unacknowledged") return expectTrueWait(story, run);
-  const text = textOf(story);
-  const step = story.steps.find(({ message }) => message.id.startsWith("story-copies-acknowledges"));
-  const reply = run.trace.records[step.record];
-  expect(reply.data.kind).toBe("message-sent");
+  const { why, steps } = story;
+  if (why.kind === "write-held-back") return expectTrueWait(story, why, run);
+  const place = steps.findIndex(({ fact }) => fact.kind === "acknowledged");
+  const acknowledged = steps[place].fact as FactOf<"acknowledged">;
+  const reply = run.trace.records[steps[place].record];
+  expect(reply).toMatchObject({ host: acknowledged.host, data: { kind: "message-sent" } });
   await expectTrueLifelines(story, run, [reply.event]);
-  if (story.copies.nodes.includes("object-store")) return expectTrueUpload(story, reply);
+  const { key, value, nodes } = story.copies as CopyRecord;
   const synced = lifelinesAt(story, reply).flatMap(({ host, copy }) => (copy === "synced" ? host : []));
-  const { key, value } = story.copies as CopyRecord;
-  const written = { host: reply.host, missed: "story-assignment", key, value };
-  const count =
-    synced.length === 0
-      ? say("en", "story-copies-synced-by-none", written)
-      : say("en", "story-copies-synced-by", { ...written, ...countSynced(story, synced) });
-  expect(text).toContain(count);
-  const before = story.steps.slice(0, story.steps.indexOf(step)).map(({ message }) => render(message));
-  for (const host of synced) {
-    const copy = { host, state: "story-copies-state-synced" };
-    expect(before).toContainEqual(
-      expect.stringMatching(pattern`^(${saying("story-copies-has", copy)}|${saying("story-copies-applied", copy)})`),
-    );
-  }
-  if (story.why.id === "story-copies-kept") expect(synced).toContain(story.why.params["successor"]);
+  expect(acknowledged).toMatchObject({ change: { key, value }, isUploaded: synced.includes("object-store") });
+  if (nodes.includes("object-store")) return;
+  expect(acknowledged, "the holders").toMatchObject({ holders: synced, nodes: nodes.length });
+  const before = steps.slice(0, place).map(({ fact }) => fact);
+  for (const host of synced)
+    expect(before).toContainEqual(expect.objectContaining({ kind: "has-copy", host, copy: "synced" }));
+  if (why.kind === "kept" && why.how === "taken-over" && why.promise) expect(synced).toContain(why.successor);
 }
 
-function expectTrueUpload(story: Story, reply: { event: number }): void {
-  const { copy } = lifelinesAt(story, reply).find(({ host }) => host === "object-store");
-  const id = copy === "synced" ? "story-copies-after-upload" : "story-copies-before-upload";
-  expect(textOf(story)).toMatch(saying(id));
-}
-
-/** Returns the parameters with which a sentence names the nodes that have synced a value. */
-function countSynced(story: Story, synced: readonly string[]): Message["params"] {
-  const { nodes } = story.copies as CopyRecord;
-  const holders = synced.join(", ");
-  if (nodes.length === 1) return { holders, share: "story-copies-share-single" };
-  const share = synced.length > nodes.length / 2 ? "story-copies-share-majority" : "story-copies-share";
-  return { holders, share, synced: synced.length, nodes: nodes.length };
-}
-
-async function expectTrueWait(story: Story, run: TracedRun): Promise<void> {
+async function expectTrueWait(story: Story, why: FactOf<"write-held-back">, run: TracedRun): Promise<void> {
   const { key, value, nodes, changes } = story.copies as CopyRecord;
-  const { operations } = run.report;
-  const why = render(story.why);
   const waits = story.steps.find(({ protects }) => protects);
-  const takeover = story.steps.find(({ message }) => message.id === "story-without");
+  const takeover = story.steps.find(({ fact }) => fact.kind === "took-over");
   await expectTrueLifelines(story, run, [waits.event, takeover.event]);
   const gains = changes.filter(({ copy, event }) => copy !== "none" && event <= takeover.event);
   const holders = nodes.filter((node) => gains.some(({ host }) => host === node));
-  const counts = { copies: holders.length, nodes: nodes.length, holders: holders.join(", ") };
-  expect(why).toMatch(saying("story-copies-unacknowledged", { ...counts, missed: "story-assignment", key, value }));
+  expect(why).toMatchObject({ change: { key, value }, reach: { holders, nodes: nodes.length } });
   expect(holders).not.toContain(takeover.hosts[0]);
-  for (const { host, isDown } of lifelinesAt(story, waits))
-    expect(why.includes(say("en", "story-copies-holder", { host, state: "story-copies-down" }))).toBe(isDown);
-  const write = operations.find(({ input }) => input === value);
+  const down = lifelinesAt(story, waits).flatMap(({ host, isDown }) => (isDown ? host : []));
+  expect(why.reach.unreached).toEqual(expect.arrayContaining([...down, takeover.hosts[0]]));
+  const write = run.report.operations.find(({ input }) => input === value);
   expect(write.outcome === "ok" && write.completed <= takeover.time).toBe(false);
-  const earlier = story.facts.find(({ id }) => id === "story-copies-earlier-write");
-  if (earlier === undefined) return;
-  const kept = operations[Number(earlier.params["operation"])].input as string;
-  const reply = run.trace.records[Number(earlier.params["replyRecord"])];
-  const synced = await findDurable(story, run, kept, reply.event);
-  expect(render(earlier)).toMatch(saying("story-copies-earlier-write", countSynced(story, synced)));
 }
 
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
 export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
-  const parts = [story.why, ...(story.facts ?? [])].flatMap(listParts);
-  const promise = parts.find(({ id }) => id.startsWith("story-cluster-when-"));
-  const reply = run.trace.records[Number(promise.params["replyRecord"])];
-  const turn = run.trace.records[Number(parts.find(({ id }) => id === "story-why-held")?.params["turnRecord"])];
-  await expectTrueLifelines(story, run, turn === undefined ? [reply.event] : [reply.event, turn.event]);
-  const holders = listParts(promise).filter(({ id }) => id.startsWith("story-cluster-holders"));
+  const { promise, evidence } = findFact(listFacts(story), "missed");
+  const [reply, turn] = [promise.evidence, evidence].map((cited: readonly number[]) => run.trace.records[cited[0]]);
+  await expectTrueLifelines(story, run, [reply.event, turn.event]);
   for (const { host, copy } of lifelinesAt(story, reply)) {
-    const state = holders.find(({ params }) => String(params["hosts"]).split(", ").includes(host))?.params["state"];
-    for (const held of ["synced", "unsynced"]) expect(state === `story-cluster-had-${held}`).toBe(copy === held);
+    const state = promise.groups.find(({ hosts }) => hosts.includes(host))?.state;
+    for (const held of ["synced", "unsynced"]) expect(state === held).toBe(copy === held);
   }
   if (story.cause?.kind.startsWith("led-")) {
     expect(turn.data.kind).toMatch(/^(epoch-began|became-leader)$/);
@@ -201,14 +160,16 @@ export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
 function expectLastLossTold(story: Story, text: string): void {
   const isHeld = story.steps.map((step) => lifelinesAt(story, step).some(({ copy }) => /synced|unknown/.test(copy)));
   for (const { event } of story.steps.filter((_, at) => isHeld[at - 1] && !isHeld[at])) {
-    const messages = story.steps.filter((step) => step.event === event).map(({ message }) => message);
-    expect(JSON.stringify(messages), text).toMatch(/story-copies-(lost-|replaces)/);
+    const kinds = story.steps.filter((step) => step.event === event).map(({ fact }) => fact.kind);
+    expect(kinds.includes("lost") || kinds.includes("has-other"), text).toBe(true);
   }
 }
 
-/** The ids of the sentences that say how many copies there are, or where. */
-const COUNTS_COPIES =
-  /^story-(copies-(unacknowledged|(after|before)-upload|earlier-write|acknowledges|synced-by)|cluster-had-(synced|unsynced|unstored))$/;
+/** Whether a fact says how many copies there are, or where. */
+function countsCopies(fact: Fact): boolean {
+  if (fact.kind === "had") return ["synced", "unsynced", "unstored"].includes(fact.state);
+  return fact.kind === "acknowledged" || (fact.kind === "write-held-back" && fact.reach !== undefined);
+}
 
 /** Checks the length of the chosen steps of any story, and what it says about copies. Returns whether it was compared with the disks. */
 export async function checkStory(story: Story, run: Run): Promise<boolean> {
@@ -218,7 +179,7 @@ export async function checkStory(story: Story, run: Run): Promise<boolean> {
   expect(story.steps.flatMap(({ causes = [] }) => causes).length).toBeLessThanOrEqual(20);
   const text = `${run.plan.scenario}, seed ${run.plan.seed}:${out.text}`;
   expect.soft(out.text.trim().split("\n").length, text).toBeLessThanOrEqual(34);
-  const claimsCount = listIds(story).some((id) => COUNTS_COPIES.test(id));
+  const claimsCount = listFacts(story).some(countsCopies);
   expect(story.copies !== undefined || !claimsCount, text).toBe(true);
   // The cause of a wiped cluster or of a failed read needs no count.
   if (!claimsCount) return false;

@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { MILLISECOND } from "../../../host/time.ts";
-import { legendOf, notesOf, plainMessage } from "../../../explain/story/describe-story.ts";
+import { legendOf } from "../../../explain/story/words/legend.ts";
+import { notesOf } from "../../../explain/story/words/notes.ts";
+import { word } from "../../../explain/story/words/word.ts";
 import { render, say } from "../../../messages/render.ts";
 import { InsidesRecorder } from "../../../explain/facts/insides-recorder.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
@@ -70,7 +72,7 @@ async function storyOf(key: string, searchEvents?: number, secondOp = "write") {
   const { report, trace } = await told(plan, undefined, topology);
   const runner = { drain: new NodeDrain(), searchEvents };
   const story = await storyOfRun({ topology, plan, report, trace }, report.findings[0], runner);
-  const steps = story.steps.map(({ message }) => render(plainMessage(story, message)));
+  const steps = story.steps.map(({ fact }) => render(word(fact, story)));
   return { plan, story, steps, notes: notesOf(story).map((note) => render(note)) };
 }
 
@@ -94,7 +96,7 @@ describe("the story of a user's design", () => {
     expect(render(legendOf(story))).toMatchInlineSnapshot(
       `"In the run, Alice is “writer”, Bob is “writer-1”, x is “k00”, 1 is “writer-1”, 2 is “writer-2”."`,
     );
-    expect(render(story.steps.at(-1).message)).toMatchInlineSnapshot(`"writer-1: read k00 → writer-1 from node-1"`);
+    expect(render(word(story.steps.at(-1).fact))).toMatchInlineSnapshot(`"writer-1: read k00 → writer-1 from node-1"`);
   });
 
   test(
@@ -155,7 +157,7 @@ test("a message that a partition has cut off is a step only after that partition
   const design = topologyNamed("wal-stream:semi:as-written");
   const plans = plainPlansOf("primary-partition", design.id);
   const { plan, report, trace, story, text } = await firstTold(plans, { kind: "lost-write" });
-  expect(text).toMatch(saying("story-maybe-unrelated", { event: CUT }));
+  expect(text).toMatch(saying("story-message-unknown", { event: CUT }));
   const kindsIn = ({ steps }: Story) => steps.map(({ record }) => trace.records[record].data.kind);
   expect(kindsIn(story).join()).toMatch(/fault-began.*message-dropped/);
   const run = toldRunOf({ topology: design, plan, report, trace }, { drain: new NodeDrain() });

@@ -7,7 +7,10 @@ import { marksOf, openingStep, wordsOf } from "../../../report-ui/story/story-ma
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusOf } from "../../../explain/picture/story-focus.ts";
 import type { Recording } from "../../../explain/recording/run-outcome.ts";
-import type { Story } from "../../../explain/story/story.ts";
+import { writtenBy } from "../../../explain/facts/observations.ts";
+import { listParts } from "../../../explain/story/fact.ts";
+import { NOTHING } from "../../../runs/describe-stored.ts";
+import { decisiveStep, type Story } from "../../../explain/story/story.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
 
 type Lies = Generator<string>;
@@ -18,9 +21,11 @@ type Records = readonly TraceRecord[];
 export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity): Lies {
   const film = new StoryFilm(run, focusOf(run, story));
   const words = wordsOf(film, "en");
-  const plain = (real: unknown): string => story.names?.find((name) => name.real === real)?.plain ?? String(real);
-  const write = run.operations[Number(story.why.params["operation"])];
-  const written = write && `${plain(write.key)} = ${write.op === "delete" ? "nothing" : plain(write.input)}`;
+  const plain = (real: unknown, of: string): string =>
+    story.names?.find((name) => name.real === real && name.of === of)?.plain ?? String(real);
+  const write = findWrite(run, story);
+  const written =
+    write && `${plain(write.key, "key")} = ${write.op === "delete" ? "nothing" : plain(write.input, "value")}`;
   const isLoss = story.harm?.harm === "lost-writes" && write !== undefined;
   let showsLoss = false;
   for (const [place, step] of story.steps.entries()) {
@@ -63,6 +68,20 @@ export function* liesOfStory(run: Recording, story: Story, healedAt = Infinity):
   if (isLoss && !showsLoss && !isOnlyInService) yield `${written} is never crossed out`;
 }
 
+/** Finds the write that "Why" is about. Only deletions can be equal, and the story is then about the last one. */
+function findWrite({ operations }: Recording, story: Story) {
+  const { why } = story;
+  if (why.kind === "seen-stale") {
+    const read = operations.find(({ completed }) => completed === decisiveStep(story).time);
+    return operations.find(({ key, completed }) => key === why.key && completed === read.invoked - why.age);
+  }
+  const [{ key, value } = {}] = listParts(story.why).flatMap((part) => ("key" in part && "value" in part ? part : []));
+  const equal = operations.filter(
+    (each) => each.key === key && writtenBy(each) === (value === NOTHING ? null : (value ?? "")),
+  );
+  return equal.findLast(({ completed }) => completed <= decisiveStep(story).time) ?? equal[0];
+}
+
 /** Whether a node has lost its disk, or has stored a value without a sync and then lost bytes in a power loss. */
 function canLoseCopy(node: string, value: unknown, past: Records): boolean {
   const own = past.filter(({ host }) => host === node).map(({ data }) => data);
@@ -73,12 +92,12 @@ function canLoseCopy(node: string, value: unknown, past: Records): boolean {
   return stored >= 0 && own.slice(stored).some(({ kind }) => kind === "disk-lost-bytes");
 }
 
-function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real: unknown) => string): Lies {
+function* liesAboutNode({ id, look, shapes }: Card, past: Records, plain: (real: unknown, of: string) => string): Lies {
   const own = past.filter(({ host }) => host === id).map(({ data }) => data);
   const last = own.findLast(({ kind }) => /^host-(started|killed|lost-power|crashed|wiped)$/.test(kind))?.kind;
   if ((look === "down") !== (last !== "host-started")) yield `${id} is drawn as "${look}" after ${last}`;
   const pairOf = (data: TraceRecord["data"] | undefined): string =>
-    `${plain(data?.["key"])} = ${plain(data?.["value"])}`;
+    `${plain(data?.["key"], "key")} = ${plain(data?.["value"], "value")}`;
   const stored = past.filter(({ data }) => data.kind === "key-stored").map(({ data }) => pairOf(data));
   const held = shapes.filter((shape) => /^(key|logged|synced) /.test(shape.id));
   if (last === "host-wiped" && held.length > 0) yield `${id} has data on a wiped disk`;

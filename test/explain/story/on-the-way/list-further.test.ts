@@ -1,6 +1,6 @@
 // @module-tag slow
 import { expect, test } from "vitest";
-import { notesOf } from "../../../../explain/story/describe-story.ts";
+import { notesOf } from "../../../../explain/story/words/notes.ts";
 import type { Story } from "../../../../explain/story/story.ts";
 import { OpenFlag } from "../../../../host/file-system.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
@@ -12,7 +12,7 @@ import { completeTopology, type Design } from "../../../../topologies/definition
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
 import { planned } from "../../../runs/support/struck-cluster.ts";
 import { saying } from "../../../support/saying.ts";
-import { listIds, listParts, told } from "../told.ts";
+import { listFacts, told } from "../told.ts";
 
 /** Tells the story of a node that acknowledges each write after `store`, and forgets it. */
 function tellForgetful(clients: ClientPlan[], faults: Plan["faults"] = [], store?: Design["serve"]) {
@@ -33,9 +33,9 @@ function tellForgetful(clients: ClientPlan[], faults: Plan["faults"] = [], store
 
 const writes = (count: number, key: string) => Array.from({ length: count }, (_, at) => write(key, `${key}-${at}`));
 
-function listWritten({ steps }: Story): unknown[] {
-  const parts = steps.flatMap(({ message }) => listParts(message));
-  return parts.filter(({ id }) => id === "event-client-wrote").map(({ params }) => params["value"]);
+function listWritten(story: Story): unknown[] {
+  const events = listFacts(story).flatMap((fact) => (fact.kind === "event" ? fact.data : []));
+  return events.filter(({ kind, op }) => kind === "client-answered" && op === "write").map(({ value }) => value);
 }
 
 test("the story of a short run has every write of its key, and the terminal counts those that do not fit", async () => {
@@ -124,7 +124,7 @@ test.each([
     clientDoing("second", [write("key", "two")], { wait: wait * MILLISECOND }),
   ];
   const { story } = await tellForgetful(clients, [], store);
-  expect(listIds(story).filter((id) => id === "story-overlaps")).toHaveLength(overlaps);
+  expect(listFacts(story).filter(({ kind }) => kind === "overlaps")).toHaveLength(overlaps);
 });
 
 test("a process that ends by itself after a disk's error has a step, although no fault has ended it", async () => {

@@ -63,6 +63,7 @@ const PRIMARY_BACKUP = `${BASE}
       if (!leads) return;
       leads = false;
       console.log("backup");
+      if (FLAW === "acknowledges-as-backup") return setTimeout(() => waiting.forEach((finish) => finish()), 20);
       console.log("discarding my data");
       fs.ftruncateSync(file);
       data.clear();
@@ -80,7 +81,7 @@ const PRIMARY_BACKUP = `${BASE}
     stored: ({ id }) => waiting.get(id)?.(),
   };
   function serve(method, key, value, answer) {
-    if (!leads) return answer(503);
+    if (!leads && !(FLAW === "backups-read" && method === "GET")) return answer(503);
     if (method === "GET") return answer(data.has(key) ? 200 : 404, data.get(key));
     const id = ++number, record = method === "POST" ? { key, add: Number(value), id } : { key, value };
     const replicate = () => peers.filter((peer) => FLAW !== "skips" || !(peer === "n1" && key === "k")).forEach((peer) => send(peer, { type: "change", epoch, id, record }));
@@ -178,6 +179,18 @@ const FORGETFUL = `
     answer(200);
   }).listen(80);`;
 
+/** Each node adds to the sum that it has, and sends the result to the others without waiting for them. */
+const OWN_SUMS = `${BASE}
+  function apply({ key, value }) { data.set(key, value); }
+  const handlers = { put: ({ key, value }) => save({ key, value }) };
+  function serve(method, key, body, answer) {
+    if (method === "GET") return answer(data.has(key) ? 200 : 404, String(data.get(key) ?? ""));
+    const value = method === "POST" ? (data.get(key) ?? 0) + Number(body) : body;
+    save({ key, value });
+    for (const peer of peers) send(peer, { type: "put", key, value });
+    answer(200);
+  }`;
+
 function createCluster(source: string, flaw: string, options: Partial<ServerOptions>): Design {
   const isRefused = (status: number) => (status === 503 ? { unavailable: "a backup" } : undefined);
   return designOf(source, {
@@ -212,6 +225,10 @@ export function twoRounds(): Design {
   return createCluster(TWO_ROUNDS, "", { ...COUNTERS, ...DELETIONS });
 }
 
+export function ownSums(): Design {
+  return createCluster(OWN_SUMS, "", COUNTERS);
+}
+
 export function primaryBackup(
   flaw:
     | "waits-for-none"
@@ -221,6 +238,8 @@ export function primaryBackup(
     | "applies-twice"
     | "skips"
     | "passes-over"
+    | "backups-read"
+    | "acknowledges-as-backup"
     | "reads-alone",
   options: Partial<ServerOptions> = {},
 ): Design {

@@ -1,9 +1,10 @@
 import { expect, test } from "vitest";
+import { OpenFlag } from "../../../../host/file-system.ts";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { ProgramLog } from "../../../../programs/server/program-log.ts";
 import { eventAt } from "../../../../explain/story/clues.ts";
 import type { ToldRun } from "../../../../explain/story/told-run.ts";
-import { say } from "../../../../messages/render.ts";
+import { render, say } from "../../../../messages/render.ts";
 import { pattern, saying } from "../../../support/saying.ts";
 import { traceOf } from "../../support/trace-of.ts";
 import { toldRunOf } from "../../../../explain/story/story-of-run.ts";
@@ -12,6 +13,8 @@ import { completeTopology, type Design } from "../../../../topologies/definition
 import { CLIENT_PORT } from "../../../../topologies/serving/protocol.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { planOf, textOf, traceRun } from "../told.ts";
+import { word } from "../../../../explain/story/words/word.ts";
+import { decisiveStep, type Story } from "../../../../explain/story/story.ts";
 
 const steps = [
   { wait: 0, operation: { op: "write", key: "k", value: "v", bytes: 8 } },
@@ -20,7 +23,7 @@ const steps = [
 const powerLoss = { at: 100_000_000, lasts: 1000, on: { role: "primary", choice: 0 }, fault: { kind: "power-loss" } };
 
 /** Tells a write, a power loss and a read as if the design were a compiled program, so that no compiler is needed. */
-async function tell(serve: Design["serve"], kind: string, event: string): Promise<string> {
+async function tellStory(serve: Design["serve"], kind: string, event: string): Promise<Story> {
   const design = completeTopology({ operations: ["read", "write"], serve });
   const work = { topology: design.id, clients: [{ name: "c", workload: "register", steps }], faults: [powerLoss] };
   const run = await findSeed(
@@ -28,10 +31,10 @@ async function tell(serve: Design["serve"], kind: string, event: string): Promis
     ({ hasTopic, events }) => hasTopic && events(event).length > 0,
   );
   const compiled = { ...toldRunOf(run, { drain: new NodeDrain() }), isCompiled: true, mountPoint: "/data" };
-  const story = await tellFinding(compiled, run.finding, undefined, true);
-  expect(story.omitted).toEqual([]);
-  return textOf(story);
+  return tellFinding(compiled, run.finding, undefined, true);
 }
+
+const tell = (...all: Parameters<typeof tellStory>): Promise<string> => tellStory(...all).then(textOf);
 
 /** Returns the lines of a program's log that a story quotes. */
 function listLogged(story: string): string[] {
@@ -66,7 +69,7 @@ test("of a long log, a story quotes only the warnings that a healthy start lacks
   expect(listLogged(story)).toEqual(["[WARN] dropped record 9"]);
 });
 
-test("a failed start is told by its first fatal line, which is no cause, and not by a later error", async () => {
+test("a failed start is told by its first fatal line, and not by a later error", async () => {
   const survived = new Set<string>();
   const serve: Design["serve"] = async (host) => {
     const log = new ProgramLog(host, survived);
@@ -80,7 +83,52 @@ test("a failed start is told by its first fatal line, which is no cause, and not
     throw new Error(log.reportEnd({ status: 1 }));
   };
   const story = await tell(serve, "node-crashed", "program-ended");
-  expect(listLogged(story)).toEqual(["Can't handle format 12", "F> no data", "F> no data"]);
+  expect(listLogged(story)).toEqual(["Can't handle format 12"]);
+  expect(story).toMatch(saying("story-after-fatal-line", { line: "F> no data" }));
+});
+
+test.each(["panic: no log", "FATAL: no log"])("the step that every shortened story keeps quotes “%s”", async (line) => {
+  const serve: Design["serve"] = (host) => {
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    const log = new ProgramLog(host);
+    for (const each of ["opening", line, "shutting down"]) log.add(each);
+    throw new Error(log.reportEnd({ status: 2 }));
+  };
+  const story = await tellStory(serve, "node-crashed", "program-ended");
+  expect(render(word(decisiveStep(story).fact), "en")).toContain(line);
+  expect(story).toMatchObject({ explained: true, why: { data: { kind: "program-ended" } } });
+});
+
+test("a program that ends on a file which its previous process has left behind is told so", async () => {
+  const serve: Design["serve"] = async (host) => {
+    const fs = host.fs("local");
+    try {
+      const file = await fs.open("/lock", OpenFlag.READ_WRITE | OpenFlag.CREATE | OpenFlag.EXCLUSIVE);
+      await file.write(new Uint8Array(1), 0, 1, 0);
+      await file.sync();
+    } catch {
+      throw new Error(new ProgramLog(host).reportEnd({ status: 1 }));
+    }
+    await fs.syncDirectory("/");
+    return () => Promise.resolve({ ok: true });
+  };
+  const { why } = await tellStory(serve, "node-crashed", "program-ended");
+  expect(why).toMatchObject({ kind: "ended-after-call", path: "/data/lock", code: "EEXIST", left: "created" });
+});
+
+test("a failed call is not the cause of an end whose fatal line has another reason", async () => {
+  const serve: Design["serve"] = async (host) => {
+    if (host.incarnation === 1) return () => Promise.resolve({ ok: true });
+    const log = new ProgramLog(host);
+    await host
+      .fs("local")
+      .open("/", OpenFlag.READ_WRITE)
+      .catch(() => undefined);
+    for (const line of ["for key in data.items():", "RuntimeError: dictionary changed size"]) log.add(line);
+    throw new Error(log.reportEnd({ status: 1 }));
+  };
+  const { why } = await tellStory(serve, "node-crashed", "program-ended");
+  expect(why).toMatchObject({ kind: "event", data: { kind: "program-ended" } });
 });
 
 test("a line from long before a silent exit is not given as its cause", async () => {
@@ -118,6 +166,6 @@ test("after a redirect, a story names the node that answered, and quotes its log
 
 test("a power loss of several nodes is told as that of each", () => {
   const [record] = traceOf([["a", "host-lost-power", {}]]) as unknown as ToldRun["trace"]["records"];
-  expect(eventAt(record).params).toMatchObject({ host: "a", event: "event-host-lost-power" });
-  expect(eventAt(record, ["a", "b"]).params).toMatchObject({ host: "a, b", event: "event-hosts-lost-power" });
+  expect(word(eventAt(record)).params).toMatchObject({ host: "a", event: "event-host-lost-power" });
+  expect(word(eventAt(record, ["a", "b"])).params).toMatchObject({ host: "a, b", event: "event-hosts-lost-power" });
 });
