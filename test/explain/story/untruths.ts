@@ -76,7 +76,10 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   "file-gone": ({ host, how, file, gap }, { past }) => {
     const times = new Set(past.filter((each) => each.host === host).map(({ time }) => time));
     const unlinks = past.filter(({ data }) => data.kind === "file-unlinked" && data.path.endsWith(file));
-    return how === "file-dropped" || unlinks.some(({ time }) => times.has(time + gap));
+    // A story of a failed call counts from when the deletion began, and the others from when the disk carried it out.
+    const starts = past.filter(({ data }) => data.kind === "file-delete-started" && data.file === file);
+    const deletions = how === "file-deleted" ? starts : unlinks;
+    return how === "file-dropped" || deletions.some(({ time }) => times.has(time + gap));
   },
   acknowledged: ({ holders, nodes }, { past }) =>
     holders.length <= nodes &&
