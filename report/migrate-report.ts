@@ -10,7 +10,7 @@ export function migrateReport(report: SuiteReport): SuiteReport {
   const blamed = { broken: [], doubted: [...new Set(promises.map(({ property }) => property))].sort() };
   const entries = report.entries.map((entry) => {
     const { counts, data = deriveData(entry) } = entry;
-    const isUnblamed = counts.findings.length > 0 && counts.blamed === undefined;
+    const isUnblamed = counts.findings.length > 0 && counts.blamed === undefined && promises.length > 0;
     return { ...entry, ...(data && { data }), ...(isUnblamed && { counts: { ...counts, blamed } }) };
   });
   return { ...report, entries, ...(report.suite === "hunt" && { hunt: report.hunt ?? deriveHunt(entries) }) };
