@@ -9,8 +9,6 @@ export interface Flaw {
   readonly change: Replacement;
 }
 
-export const nameFlaw = ({ design, name }: Flaw): string => `${design}-${name}`;
-
 export const FLAWS: readonly Flaw[] = [
   {
     design: "failover",

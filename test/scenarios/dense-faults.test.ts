@@ -16,6 +16,8 @@ import { completeTopology, type Design } from "../../topologies/definition/desig
 import { defineDesign, MILLISECOND, Mutex, onLocalDisks, openLog, serveMessages } from "../../topologies/index.ts";
 import { runOn } from "../runs/support/scripted.ts";
 import { findSeed } from "../support/find-seed.ts";
+import { findFact } from "../explain/story/find-fact.ts";
+import { listFacts } from "../explain/story/told.ts";
 
 async function fit(given: Design) {
   const design = completeTopology(given);
@@ -126,8 +128,9 @@ test("rates shrink to the one message that matters, and the story names it", asy
   expect(shrunk.plan.faults).toMatchObject([
     { fault: { kind: "unreliable-messages", message: "Copy", only: { from: "node-1", to: "node-2", nth: 1 } } },
   ]);
-  expect(JSON.stringify(await tellFailure(shrunk))).toContain("trace-message-repeated");
-  expect(JSON.stringify(await tellFailure(failing))).toContain("story-more-messages");
+  const events = listFacts(await tellFailure(shrunk)).flatMap((fact) => (fact.kind === "event" ? fact.data.kind : []));
+  expect(events).toContain("message-repeated");
+  expect(findFact(listFacts(await tellFailure(failing)), "fault").others).toBeGreaterThan(0);
 });
 
 const isCrash = ({ planned }: FaultReport) => ["kill", "power-loss"].includes(planned.fault.kind);

@@ -144,7 +144,7 @@ async function expectTrueWait(story: Story, why: FactOf<"write-held-back">, run:
 /** Checks the lifelines and the sentences at the acknowledgement, and at the takeover or read that the cause names. */
 export async function expectTrueCopies(story: Story, run: Run): Promise<void> {
   const { promise, evidence } = findFact(listFacts(story), "missed");
-  const [reply, turn] = [promise.evidence, evidence].map((cited: readonly number[]) => run.trace.records[cited[0]]);
+  const [reply, turn] = [promise.evidence[0], evidence[0]].map((index) => run.trace.records[Number(index)]);
   await expectTrueLifelines(story, run, [reply.event, turn.event]);
   for (const { host, copy } of lifelinesAt(story, reply)) {
     const state = promise.groups.find(({ hosts }) => hosts.includes(host))?.state;

@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { changeSource } from "../../../bench/flaws/designs.ts";
-import { FLAWS, nameFlaw, type Flaw } from "../../../bench/flaws/flaws.ts";
+import { FLAWS, type Flaw } from "../../../bench/flaws/flaws.ts";
 import { plantFlaw } from "../../../bench/protocols/plant-flaw.ts";
 import { RAFT } from "../../../bench/protocols/raft/flaws.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
@@ -59,7 +59,7 @@ test.for(["late-replica", "missed-entry", "uncommitted-write"])(
 );
 
 test.for(namesIn("flaws"))("the transcript of flaw %s is unchanged", async (name) => {
-  const { design, change } = FLAWS.find((flaw) => nameFlaw(flaw) === name) as Flaw;
+  const { design, change } = FLAWS.find((flaw) => `${flaw.design}-${flaw.name}` === name) as Flaw;
   const file = join(BUILT, `${name}.ts`);
   writeFileSync(file, changeSource(design, [change]));
   const module = (await import(file)) as { default: Design };

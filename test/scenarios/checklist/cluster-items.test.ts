@@ -152,7 +152,7 @@ test.each([
   }
 });
 
-test("a step that is aimed at the leader reaches it, except in a case of an earlier release", async () => {
+test("a step that is aimed at the leader reaches it, also in a case of an earlier release", async () => {
   const design = createPair(true);
   const aim = { node: "primary", until: SECOND } as const;
   const steps = Array.from({ length: 8 }, (_, key) => ({
@@ -170,7 +170,7 @@ test("a step that is aimed at the leader reaches it, except in a case of an earl
   };
   const released = { schema: 1, build: "", program: "00", shows: { finding: "lost-write" }, fingerprint: "", plan };
   expect(await countRefusals(plan)).toBe(0);
-  expect(await countRefusals(parseCase(released).plan)).toBeGreaterThan(0);
+  expect(await countRefusals(parseCase(released).plan)).toBe(0);
 });
 
 test("the survey tells the messages of the usual work by their direction and by the role of the node", async () => {

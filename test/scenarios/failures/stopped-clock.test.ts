@@ -45,7 +45,7 @@ describe("a machine whose clock has stopped", { tags: ["slow"] }, () => {
     const { report, story } = await told(withOwnTimeout(stopped(topology, seed)), "stale-reads");
     const suspended = report.faults.find(({ planned }) => planned.fault.kind === "suspend")?.strike?.hosts[0];
     expect(report.data.harms).toMatchObject([{ harm: "stale-reads", allowed: true }]);
-    expect(story.why).toMatchObject({ id: "story-why-clock-stopped", params: { host: suspended, lasted: 9 * SECOND } });
+    expect(story.why).toMatchObject({ kind: "why-clock-stopped", host: suspended, lasted: 9 * SECOND });
     expect(story.remedy).toMatchObject({ cures: true });
   });
 

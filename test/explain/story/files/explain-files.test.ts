@@ -298,8 +298,9 @@ test.each<[string, Store, PlannedFault[], string[]]>([
 
 test("a change that was overwritten before a restart is named, also if only its key can be recognized", async () => {
   const save: Save = (files, record) => files.appendSynced("/log", record.replace(/=.*/, ";"), OpenFlag.TRUNCATE);
-  const { story } = await tellFirst({ save }, [atEnd(KILL)]);
-  expect(story.why).toMatchObject({ how: "given-up", key: "first", act: { how: "truncated", path: "/data/log" } });
+  const told = await tellFirst({ save }, [atEnd(KILL)]);
+  const why = { how: "given-up", key: "first", act: { how: "truncated", path: "/data/log" } };
+  expect(told.story).toMatchObject({ why });
 });
 
 test("an experiment in which the read no longer takes place proves nothing", async () => {
