@@ -110,7 +110,9 @@ export class Words {
   }
 
   private spell(code: string): string {
-    return this.unnamed.hidesCodes === true ? code.replaceAll("-", " ") : code;
+    if (this.unnamed.hidesCodes !== true) return code;
+    const id = `picture-errno-${code}`;
+    return isMessageId(id) ? this.say(id) : code.replaceAll("-", " ");
   }
 
   /** @param active as in `NodeScene.faults` */

@@ -7,7 +7,7 @@ import { inEachLanguage } from "./languages.js";
 const WINDOW = { width: 1280, height: 800 };
 const CLICKER = ["PageDown", "ArrowRight", "Space"];
 /** Matches words such as "not-fresh" and "ENOENT". */
-const CODE = /\b(?!pre-)[a-z]+(-[a-z]+)+\b|\bE[A-Z]{2,}\b/g;
+export const RAW_CODE = /\b(?!pre-)[a-z]+(-[a-z]+)+\b|\bE[A-Z]{2,}\b/g;
 
 /**
  * @param {Page} page
@@ -40,7 +40,7 @@ export async function takeLessons(page, address, { check, checkAccess }) {
         const box = await page.locator(".lesson-move").boundingBox();
         if (box === null || box.y + box.height > WINDOW.height) tooLarge.push(`${title} ${place + 1} ${language}`);
         const labels = await slide.locator("svg text").allTextContents();
-        for (const code of labels.join(" ").match(CODE) ?? []) codes.add(code);
+        for (const code of labels.join(" ").match(RAW_CODE) ?? []) codes.add(code);
       });
       scales.push(
         ...(await slide.locator("figure > svg").evaluateAll((all) => all.map((svg) => svg.getScreenCTM().a))),

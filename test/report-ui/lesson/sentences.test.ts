@@ -3,7 +3,9 @@ import { beforeAll, describe, expect, test } from "vitest";
 import type { FoundRuns } from "../../../report-ui/lesson/hunt.ts";
 import { parseLessons } from "../../../report-ui/lesson/lesson.ts";
 import { slidesOf } from "../../../report-ui/lesson/slides.ts";
+import { Words } from "../../../report-ui/picture/words.ts";
 import { readLessons } from "../../../tooling/build-page.js";
+import { RAW_CODE } from "../../browser/lessons.js";
 import { find } from "./node-engine.ts";
 import { REPLICATION } from "./sentences/replication.ts";
 import { SHARDING } from "./sentences/sharding.ts";
@@ -31,6 +33,14 @@ describe.each(parseLessons(readLessons()))("the lesson $id", (lesson) => {
       expect(stepsOf(run).map(({ id }) => id)).toEqual(checks.map(({ id }) => id));
       expect(run.own.outcome.data.state, `seed ${run.seed}`).toBe(data);
     }
+  });
+
+  // Between two steps, the picture plays all messages, of which a browser's test sees only some.
+  test("names no message by a raw code", () => {
+    const words = new Words("en", [], { hidesCodes: true });
+    const sent = runs.flatMap(({ own }) => own.recording.records.filter(({ data }) => data.kind === "message-sent"));
+    expect(sent).not.toEqual([]);
+    expect(new Set(sent.flatMap((record) => words.message(record).match(RAW_CODE) ?? []))).toEqual(new Set());
   });
 
   test.each(checks.map((each) => [each.name, each] as const))("%s", (_name, { id, check }) => {
