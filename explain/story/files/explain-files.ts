@@ -58,9 +58,7 @@ export async function explainFiles(run: ToldRun, subject: Subject): Promise<File
   const change = missed?.readOnly === false ? findStoredChange(run, missed, end) : undefined;
   const inquiry = { ...subject, run, past, end, change };
   const losses = listLosses(past).filter((loss) => mayMatter(inquiry, loss));
-  const guess =
-    losses.find((loss) => findOwnCall(run, loss, change) !== undefined) ??
-    losses.find((loss) => loss.at.time === losses.at(-1)?.at.time);
+  const guess = guessCulprit(inquiry, losses);
   if (guess === undefined) {
     // A file can lose what no traced call has written, such as a punched hole. Nothing is ruled out then.
     const hasLost = past.some((record) => is(record, ...FILE_LOSSES) && mayMatter(inquiry, { at: record }));
@@ -71,6 +69,19 @@ export async function explainFiles(run: ToldRun, subject: Subject): Promise<File
   if (culprits.found === "nothing") return tellFacts(inquiry, { kind: "experiment", outcome: "recurs" });
   const suspect = describeLoss(run, guess, change, witness);
   return tellFacts(inquiry, { kind: "experiment", outcome: culprits.found }, suspect.clues);
+}
+
+/**
+ * Returns the loss that the experiments try first. An earlier failed sync of the change's folder comes after a loss of
+ * the change itself, because the node may have written the name anew since then.
+ */
+function guessCulprit({ run, change }: Inquiry, losses: readonly Loss[]): Loss | undefined {
+  const own = losses.filter((loss) => findOwnCall(run, loss, change) !== undefined);
+  return (
+    own.find(({ at }) => at.time >= (change?.operation.invoked ?? 0)) ??
+    own.at(-1) ??
+    losses.find(({ at }) => at.time === losses.at(-1)?.at.time)
+  );
 }
 
 /**

@@ -156,6 +156,21 @@ test("the step of a sync that follows a failed one does not call the file durabl
   expect(text).toMatch(saying("story-synced-next"));
 });
 
+test("the first experiment spares the lost write, and not a folder whose sync had failed before it", async () => {
+  const replaceLog = async (files: Files, all: string) => {
+    const file = await files.append("/log.new", all);
+    await files.fs.rename("/log.new", "/log");
+    await files.fs.syncDirectory("/");
+    await file.sync();
+  };
+  const save: Save = (files, record, all) =>
+    record === all ? replaceLog(files, all).catch(() => replaceLog(files, all)) : unsynced(files, record, all);
+  const ofFolder = duringFirstWrite({ kind: "sync-failure", mode: "marked-clean", perMillion: ALWAYS, times: 1 });
+  const story = await tellFirst({ save }, [ofFolder, atEnd(POWER_LOSS)]);
+  expect(story.said).toEqual(["relied-acknowledged", "sync-none", CURED]);
+  expect(story.experiments).toBe(1);
+});
+
 test("a short write of the lost change has only one step", async () => {
   const faults = [duringFirstWrite({ kind: "short-transfer", perMillion: ALWAYS }), atEnd(KILL)];
   const { text } = await tellFirst({ save: correct }, faults);
