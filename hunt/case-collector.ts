@@ -1,6 +1,6 @@
 /** Turns the new findings of a search into cases: it finds out what each needs, shrinks its run, and saves that. */
 import { OutputError } from "../files/output-file.ts";
-import { compareNeeds, findRarestNeed, type FindingNeed } from "../runs/faults/needs.ts";
+import { compareNeeds, findRarestNeed, type FindingNeed, type Need } from "../runs/faults/needs.ts";
 import {
   hasSameTitle,
   identityOf,
@@ -183,12 +183,24 @@ export class CaseCollector {
       draft.remove();
       return true;
     }
-    if (coversAllNeeds(identity, small.need.needs)) for (const [earlier] of alike) this.withdraw(earlier);
+    for (const [earlier, { saved }] of alike)
+      if (await this.supersedes(identity, small.need.needs, saved)) this.withdraw(earlier);
     const saved = { ...unsaved, file: tryToSave(toCase(small, small.need), draft) };
     this.entries.set(identity, { saved, draft });
     if (this.request.known === undefined && !this.hasEnded && attempt === this.search.decisive)
       this.request.onStrictPosix?.();
     return true;
+  }
+
+  /**
+   * Whether a crash, an invariant or a rule takes the place of an earlier finding at the same place in the code. The earlier
+   * one must pass the proof that it would have needed as the second, so that the order of the runs does not decide.
+   */
+  private async supersedes(later: FindingIdentity, needs: Need, earlier: SavedFinding): Promise<boolean> {
+    if (coversAllNeeds(later, needs)) return true;
+    if (later.detail === undefined || compareNeeds(earlier.need.needs, needs) <= 0) return false;
+    const proved = await proveRarerNeed(this.toSighting(earlier), needs, this.examiner);
+    return proved === undefined && this.request.interrupted?.aborted !== true;
   }
 
   private withdraw(identity: FindingIdentity): void {
@@ -219,15 +231,19 @@ export class CaseCollector {
       this.search.distrust({ ...attempt, ...shrunk });
       return undefined;
     }
-    const summary = summarizeRun(shrunk.plan, shrunk.report);
-    const needs = listNeeds(shrunk.plan, design, summary.idleFaults);
-    const isOpen = first.need.mayNeedLess === true || findRarestNeed(needs) !== first.need.needs;
+    const small = this.toSighting(shrunk);
+    const isOpen = first.need.mayNeedLess === true || findRarestNeed(small.run.needs ?? []) !== first.need.needs;
     if (shrunk.plan === first.plan || !isOpen) return { ...shrunk, need: first.need };
     // A small plan depends less on chance, so experiments with it show more.
-    const small = { plan: shrunk.plan, run: { ...summary, needs }, identity: identityOf(shrunk.finding) };
     const again = await examineNeed(small, { design, run: stopAtHang(run).run });
     const mildest = again.plan === shrunk.plan ? shrunk : await this.repeat(attempt, again);
     return mildest && { ...shrunk, ...mildest, need: again.need };
+  }
+
+  private toSighting({ plan, report, finding }: ShrunkFailure): Sighting {
+    const summary = summarizeRun(plan, report);
+    const needs = listNeeds(plan, this.request.design, summary.idleFaults);
+    return { plan, run: { ...summary, needs }, identity: identityOf(finding) };
   }
 
   private async repeat(attempt: Attempt, { plan, run, identity }: Sighting): Promise<FailingRun | undefined> {

@@ -19,8 +19,8 @@ export class KnownFindings {
   private all: readonly FindingIdentity[];
   /** Those that this hunt has seen. */
   private readonly seen = new Set<FindingIdentity>();
-  /** For a finding of a run, the need that experiments have found. It takes the place of all that the run has met. */
-  private readonly examined = new WeakMap<FindingIdentity, Need>();
+  /** For a finding of a run, what experiments have made of it. That need takes the place of all that the run has met. */
+  private readonly examined = new WeakMap<FindingIdentity, FindingIdentity>();
   /** For each kind of doubt, the first run in which it may be examined again, and the runs that were left out before. */
   private readonly delays = new Map<string, { readonly until: number; readonly runs: number }>();
 
@@ -37,7 +37,7 @@ export class KnownFindings {
   add(identity: FindingIdentity, found: FindingIdentity = identity): void {
     this.all = [...this.all, identity];
     this.seen.add(identity);
-    if (identity.needs !== undefined) this.examined.set(found, identity.needs);
+    this.examined.set(found, identity);
   }
 
   /** Forgets a finding that the hunt no longer reports. */
@@ -150,7 +150,8 @@ export class KnownFindings {
 
   private accountsFor(known: FindingIdentity, found: FindingIdentity, run: JudgedRun): boolean {
     const examined = this.examined.get(found);
-    return isAlike(found, known) && isMetBy(known, examined === undefined ? run.needs : [examined]);
+    const isReported = examined?.needs !== undefined && this.all.includes(examined);
+    return isAlike(found, known) && isMetBy(known, isReported ? [examined.needs] : run.needs);
   }
 }
 
