@@ -97,7 +97,8 @@ export async function compareWithTable(project, seeds, rows = LIBRARIES) {
         const data = entries.find((entry) => entry.scenario === scenario)?.data;
         if (data === undefined) throw new Error(`${cell} has no runs`);
         // Later seeds have faults of other lengths, which the real program has not met.
-        const met = data.harms.filter(({ smallestSeed }) => smallestSeed <= Math.max(seeds, races.seeds));
+        const lastSeed = RACES.includes(scenario) ? races.seeds : seeds;
+        const met = data.harms.filter(({ smallestSeed }) => smallestSeed <= lastSeed);
         const harms = met.map(({ harm, all }) => (all ? "lost-all" : harm));
         const compared = new Set(harms.filter((harm) => !differences[column]?.includes(harm)));
         return [...compared].sort().join(", ") || (data.harms.length > 0 ? "safe" : data.state);
