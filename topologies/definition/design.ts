@@ -118,10 +118,17 @@ export function withDefaultPromises(
 /** Returns the nodes that accept changes. Scenarios and designs may call this role either "primary" or "leader". */
 const inCharge: RoleRule["holders"] = (nodes) => [...holding(nodes, "primary"), ...holding(nodes, "leader")].sort();
 
+/** A replica has no role until it is ready. A fault for a replica must not strike the primary only because of a slow start. */
+const replicas: RoleRule["holders"] = (nodes) => {
+  const ready = holding(nodes, "replica");
+  if (ready.length > 0 || inCharge(nodes).length === 0) return ready;
+  return [...nodes].flatMap(([host, state]) => (state.role === "none" && !state.ready ? host : [])).sort();
+};
+
 export const ROLES: readonly RoleRule[] = [
   { role: "primary", holders: inCharge, whenVacant: "nobody" },
   { role: "leader", holders: inCharge, whenVacant: "nobody" },
-  { role: "replica", holders: (nodes) => holding(nodes, "replica"), whenVacant: "primary" },
+  { role: "replica", holders: replicas, whenVacant: "primary" },
   { role: "disk", holders: (nodes) => holding(nodes, "disk"), whenVacant: "primary" },
 ];
 

@@ -117,6 +117,18 @@ describe("the hosts that a fault strikes", () => {
     expect(hostsAmong("replica", lone)).toEqual(["b"]);
   });
 
+  test("are the replicas that are starting, and not the primary, if no replica is ready", () => {
+    const starting: NodeState = { ready: false, role: "none", fields: {} };
+    const replicasAmong = (nodes: Readonly<Record<string, NodeState>>): string[] =>
+      hostsOf(
+        { role: "replica", choice: 0, count: 3 },
+        { ...population, roles: ROLES, states: () => new Map(Object.entries(nodes)) },
+      );
+    expect(replicasAmong({ a: up("primary"), b: starting, c: starting })).toEqual(["b", "c"]);
+    expect(replicasAmong({ a: up("primary"), b: starting, c: up("replica") })).toEqual(["c"]);
+    expect(replicasAmong({ a: starting })).toEqual([]);
+  });
+
   test("can be any node if nodes take turns in a role, and only the holder of a permanent role", () => {
     const hostsFor = (role: FaultSubject["role"]) => possibleHosts({ role, choice: 0 }, population);
     expect(hostsFor("leader")).toEqual(["a", "b", "c"]);
