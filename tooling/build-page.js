@@ -35,7 +35,7 @@ export async function buildPage() {
   await replaceFolder(join(root, "dist/page"), async (folder) => {
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, "report.html"), html);
-    // Most of the page is Base64. Short matches among them are chance, and cost more bits than they save.
+    // Most of the page is Base64. Short matches in it are chance, and cost more bits than they save.
     writeFileSync(join(folder, "report.html.gz"), gzipSync(html, { strategy: constants.Z_FILTERED }));
     writeFileSync(join(folder, LICENSES), licenses);
     // Date the page back to when it was begun, so that sources changed in the meantime count as newer.
