@@ -34,9 +34,14 @@ export default serverDesign("sh", {
   commands: ["redis-server", "redis-check-aof", "dd"],
   files: { "/etc/start.sh": START, "/etc/store.conf": CONFIGURATION },
   actions: {
-    async rewrite(id, { ask }) {
-      const reply = await ask(id, ({ redis }) => redis("BGREWRITEAOF"));
-      return reply?.value !== undefined;
+    async rewrite(id, { ask, sleep }) {
+      for (let tries = 0; tries < 10; tries++) {
+        const reply = await ask(id, ({ redis }) => redis("BGREWRITEAOF"));
+        if (reply?.error === undefined) return reply !== undefined;
+        // The server refuses while a rewrite of its own is running.
+        await sleep(50);
+      }
+      return false;
     },
   },
 });
