@@ -21,7 +21,13 @@ const POSTGRES_ROWS = [
   { row: 6, mode: "wal-stream:semi" },
   // The adapter's operator never lets the primary go on without its standby, so a second failure loses nothing.
   { row: 13, mode: "wal-stream:standby", differences: { E: ["lost-writes", "wrong-answers", "stale-reads"] } },
-].map((each) => ({ ...each, design: `./postgresql/table/row-${each.row}.mjs`, columns: ["C", "D", "E"] }));
+].map((each) => ({
+  ...each,
+  design: `./postgresql/table/row-${each.row}.mjs`,
+  columns: ["C", "D", "E"],
+  // The README compares the seeds with brief faults. What a longer fault does depends on the timers of each side.
+  equalSeeds: 2,
+}));
 
 /** @param {Project} project */
 export function checkPlugins(project) {

@@ -25,6 +25,8 @@ export const COLUMNS = {
  * @property {{ design: string, seeds: number }} [races] for columns A and B, if their harms show only in some runs
  * @property {Record<string, readonly string[]>} [differences] by column, the harms that only one side may show.
  *   The example's README must give the cause of each.
+ * @property {number} [equalSeeds] the seeds of columns C to E in which both sides must have the same harms; by default all.
+ *   In later ones, the real system may have fewer.
  */
 
 /** @typedef {readonly RealRow[]} RealRows */
@@ -75,6 +77,7 @@ export async function compareWithTable(project, seeds, rows = LIBRARIES) {
     columns = Object.keys(COLUMNS),
     races = { design, seeds },
     differences = {},
+    equalSeeds = seeds,
   } of rows) {
     const chosen = Object.entries(COLUMNS).filter(([column]) => columns.includes(column));
     const runAll = async (/** @type {boolean} */ isRace, /** @type {typeof races} */ each) => {
@@ -93,17 +96,20 @@ export async function compareWithTable(project, seeds, rows = LIBRARIES) {
     const ours = table.filter(({ topology }) => topology === mode);
     for (const [column, scenario] of chosen) {
       const cell = `${column}${row}`;
-      const describe = (/** @type {Entry[]} */ entries) => {
-        const data = entries.find((entry) => entry.scenario === scenario)?.data;
-        if (data === undefined) throw new Error(`${cell} has no runs`);
-        // Later seeds have faults of other lengths, which the real program has not met.
-        const lastSeed = RACES.includes(scenario) ? races.seeds : seeds;
+      const [model, program] = [ours, real].map((entries) => entries.find((each) => each.scenario === scenario)?.data);
+      if (model === undefined || program === undefined) throw new Error(`${cell} has no runs`);
+      /** @param {typeof model} data @param {number} lastSeed */
+      const listHarms = (data, lastSeed) => {
         const met = data.harms.filter(({ smallestSeed }) => smallestSeed <= lastSeed);
-        const harms = met.map(({ harm, all }) => (all ? "lost-all" : harm));
-        const compared = new Set(harms.filter((harm) => !differences[column]?.includes(harm)));
-        return [...compared].sort().join(", ") || (data.harms.length > 0 ? "safe" : data.state);
+        const harms = new Set(met.map(({ harm, all }) => (all ? "lost-all" : harm)));
+        return [...harms].filter((harm) => !differences[column]?.includes(harm)).sort();
       };
-      check(`${cell}: ${design} shows ${describe(ours)}`, describe(real) === describe(ours), describe(real));
+      const lastSeed = RACES.includes(scenario) ? races.seeds : equalSeeds;
+      const describe = (/** @type {typeof model} */ data) =>
+        listHarms(data, lastSeed).join(", ") || (data.harms.length > 0 ? "safe" : data.state);
+      check(`${cell}: ${design} shows ${describe(model)}`, describe(program) === describe(model), describe(program));
+      const further = listHarms(program, Infinity).filter((harm) => !listHarms(model, Infinity).includes(harm));
+      check(`${cell}: no later seed has a harm that the model lacks`, further.length === 0, further.join(", "));
     }
   }
 }
