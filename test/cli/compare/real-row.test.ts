@@ -47,7 +47,7 @@ async function startWith(
       write: async ({ key, value }, { http }) =>
         (await http("PUT", "http://n0:80/" + key, value)).status === 200 ? { ok: true } : undefined,
       clients: "first",
-      ${options}
+      ...{ ${options} },
     });`;
   const folder = folderWith({ "design.mjs": adapter, "store.cjs": store });
   const words = `start ${join(folder, "design.mjs")} --seeds 2 --workers 1 --out ${join(folder, "out")} --json`;
