@@ -34,8 +34,10 @@ type Outage = Pick<PlannedFault, "on" | "fault" | "lasts">;
 export function drawAnyFault(random: RandomStream, model: FaultModel, { pace, end }: DenseCourse): PlannedFault[] {
   const kinds = listDrawnKinds(model);
   if (kinds.length === 0) return [];
-  const on = anyOf(random, random.pick(["primary", "node"]));
+  const one = anyOf(random, random.pick(["primary", "node"]));
   const fault = drawFaultOf(random, random.pick(kinds));
+  // One node of a quiet design sends so few packets that it would seldom lose any.
+  const on = fault.kind === "packet-loss" ? ALL_NODES : one;
   return [keepDiskFull({ ...strike(random.below(end), drawPercent(random, pace, 20, 200), on, fault), until: end })];
 }
 
