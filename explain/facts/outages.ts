@@ -2,7 +2,7 @@
 
 import { isEvent, type TraceKind } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { StoryRecord } from "./events.ts";
+import { is, recordsIn, type StoryRecord, type StoryTrace } from "./events.ts";
 
 export type Power = "on" | "paused" | "off" | "stopped" | "killed" | "crashed" | "not-started";
 
@@ -41,6 +41,19 @@ export function isDown(record: Pick<TraceRecord, "data">): boolean {
 /** Whether the whole content of a disk is replaced, by nothing or by an earlier state. */
 export function replacesDisk({ data }: Pick<TraceRecord, "data">): boolean {
   return isEvent(data, "disk-wiped", "disk-restored");
+}
+
+export type CrashKind = "power" | "exit" | "wipe" | "restore";
+
+/** A wipe and a restore begin with a power loss, so all records of that moment decide what has happened to a machine. */
+export function classifyCrash(
+  run: { readonly trace: StoryTrace },
+  { host, time }: Pick<StoryRecord, "host" | "time">,
+): CrashKind {
+  const own = recordsIn(run, time, time).filter((each) => each.host === host);
+  if (own.some((each) => is(each, "host-wiped"))) return "wipe";
+  if (own.some((each) => is(each, "disk-restored"))) return "restore";
+  return own.some((each) => is(each, "host-lost-power")) ? "power" : "exit";
 }
 
 /** Whether a record shows that its machine went down, or that a partition struck it. */

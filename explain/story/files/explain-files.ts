@@ -15,7 +15,7 @@ import { findDamage } from "./find-damage.ts";
 import { findStoredChange, listReturnedWrites, listWrites, showPath, type StoredChange } from "./stored-change.ts";
 import type { Fact } from "../fact.ts";
 import type { Damage, Experiment, Unsynced } from "./facts.ts";
-import { isDown } from "../../facts/outages.ts";
+import { classifyCrash, isDown } from "../../facts/outages.ts";
 
 /** How many losses of one node have steps. "Why" tells the first, and its sentence about the experiment names all. */
 const MAX_TOLD = 2;
@@ -174,6 +174,6 @@ function tellFacts(inquiry: Inquiry, result: Experiment | undefined, suspected: 
   if (damage && isTied && (isNeedless || result?.outcome === "recurs") && run.machines.nodes.length === 1)
     return { clues, why: undefined, damage, facts: [], leastWeight: Weight.IMPORTANT };
   // Only after a power loss would a reader suspect a sync.
-  const isNews = !isNeedless || crashes.some((crash) => is(crash, "host-lost-power"));
+  const isNews = !isNeedless || crashes.some((crash) => classifyCrash(run, crash) === "power");
   return { clues, why: undefined, facts: [damage ?? [], (isNews ? result : undefined) ?? []].flat() };
 }

@@ -1,6 +1,7 @@
 /** The one question from which a missing or outdated value is explained: who held a change when? */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
+import type { CrashKind } from "../../facts/outages.ts";
 import type { Reign } from "../../facts/reigns.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Change } from "../fact.ts";
@@ -28,7 +29,7 @@ export interface CopyLoss {
   readonly record: StoryRecord;
   readonly time: number;
   /** "file-call" means that the record is the call which has destroyed the last copy. */
-  readonly how: "power" | "exit" | "wipe" | "restart" | "truncation" | "new-data" | "removal" | "file-call";
+  readonly how: CrashKind | "restart" | "truncation" | "new-data" | "removal" | "file-call";
   /** What the store had just before. */
   readonly stage?: HoldingState | undefined;
 }

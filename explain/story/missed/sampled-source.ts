@@ -2,9 +2,10 @@
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyChange } from "../../facts/copy-record.ts";
-import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
+import type { StoryRecord } from "../../facts/events.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
+import { classifyCrash } from "../../facts/outages.ts";
 import { listModelReigns } from "../../facts/reigns.ts";
 import { toChange, type Trail } from "../clues.ts";
 import {
@@ -104,10 +105,10 @@ function findHolding(run: ToldRun, { read, write }: MissedWrite, recorded: Recor
 
 /** @param past the changes of the copy on one node */
 function findLoss(run: ToldRun, past: readonly CopyChange[]): CopyLoss | undefined {
-  const { lostBy, host, time = 0, record = 0 } = past.findLast((each) => each.lostBy !== undefined) ?? {};
-  if (lostBy === undefined) return undefined;
-  const isOfPower = recordsIn(run, time, time).some((each) => each.host === host && is(each, "host-lost-power"));
-  const how = lostBy !== "crash" ? lostBy : isOfPower ? "power" : "exit";
+  const loss = past.findLast((each) => each.lostBy !== undefined);
+  if (loss?.lostBy === undefined) return undefined;
+  const { lostBy, time, record } = loss;
+  const how = lostBy === "crash" ? classifyCrash(run, loss) : lostBy;
   const stage = past.findLast(hasCopy)?.copy === "synced" ? "synced" : "unsynced";
   return { record: run.trace.records[record] as StoryRecord, time, how, stage };
 }

@@ -5,7 +5,7 @@ import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts"
 import { sendingOf } from "../../facts/exchanges.ts";
 import { extentOf, isFileCall } from "../../facts/file-calls.ts";
 import { findChanged, locateChange } from "../../facts/locate-change.ts";
-import { isDown } from "../../facts/outages.ts";
+import { classifyCrash, isDown } from "../../facts/outages.ts";
 import { findReplacement, reignAt, type Reign } from "../../facts/reigns.ts";
 import { trackBytes, type StoredBytes } from "../../facts/track-bytes.ts";
 import type { Carriers } from "./carriers.ts";
@@ -146,7 +146,7 @@ export class RecordedHoldings implements Holdings {
       isUnwritten && this.isVisibleInFiles && this.findPassing(host, crash?.index ?? index) !== undefined;
     if (hasPassed) return { host, state: "passed" };
     if (crash !== undefined && isUnwritten)
-      return isComplete ? this.lose(host, crash, classifyCrash(crash)) : { host, state: "unknown" };
+      return isComplete ? this.lose(host, crash, classifyCrash(this.cluster.run, crash)) : { host, state: "unknown" };
     if (isUnwritten && this.isVisibleInFiles) return { host, state: "unwritten" };
     // A store that has since stepped down may have replaced all that it had in memory.
     const mayHaveDropped = later.some(
@@ -204,8 +204,4 @@ export function nameChange(change: RecordedOperation): Change {
   if (does === "sets") return { kind: "change", of: "write", key, value: typeof value === "string" ? value : NOTHING };
   if (does === "inserts" && typeof value === "number") return { kind: "change", of: "element", key, value: `${value}` };
   return { kind: "change", of: does === "adds" ? "increment" : "other", key, value: NOTHING };
-}
-
-function classifyCrash(crash: StoryRecord): CopyLoss["how"] {
-  return is(crash, "host-lost-power") ? "power" : is(crash, "host-wiped") ? "wipe" : "exit";
 }

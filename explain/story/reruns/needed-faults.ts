@@ -246,8 +246,8 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weigh
   // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
   // That of an upgrade or a graceful stop would hide when and why the shutdown began.
   const { crash, shutsDown } = definitionOf(fault.kind);
-  const downs = crash === true && shutsDown !== true ? own.filter(isDown) : [];
-  const first = downs.filter(({ time }) => time === downs[0]?.time);
+  const start = crash === true && shutsDown !== true ? own.find(isDown) : undefined;
+  const first = own.filter((each) => each.time === start?.time && (isDown(each) || is(each, "disk-restored")));
   const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
   const record = down ?? findBeginningOf(run, struck, hosts);
   if (record === undefined) return [];

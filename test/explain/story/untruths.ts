@@ -58,6 +58,13 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
     const causes = { crash: /^(host-|fault-began|program-)/, wipe: /-wiped$/, restart: /^host-started$/ }[how];
     return causes === undefined || past.some((each) => each.host === host && causes.test(each.data.kind));
   },
+  "copies-lost": ({ hosts, how }, { run }) => {
+    const kind = { power: "power-loss", wipe: "wipe", restore: "restore" }[how];
+    const strikes = run.report.faults.flatMap(({ planned, strike }) =>
+      planned.fault.kind === kind ? (strike ?? []) : [],
+    );
+    return kind === undefined || hosts.every((host) => strikes.some((strike) => strike.hosts.includes(host)));
+  },
   "took-over": ({ host, leader }, { record }) =>
     record.host === host && (record.data.kind !== "epoch-began" || record.data.epoch === leader.epoch),
   holders: ({ change: { key, value, of }, groups, evidence: [reply] }, { run }) => {

@@ -325,3 +325,10 @@ test("an experiment in which the read no longer takes place proves nothing", asy
   };
   expect((await tellFirst({ save: unsynced, load }, [atEnd(POWER_LOSS)])).said).toEqual(["experiment-unclear"]);
 });
+
+test("a store that syncs each write and is restored from a snapshot gets no story of a power loss", async () => {
+  const told = await tellFirst({ save: correct }, [atEnd({ kind: "restore", age: 85 * MILLISECOND })]);
+  const faults = listFacts(told.story).filter((fact) => fact.kind === "fault");
+  expect(faults).toMatchObject([{ event: { data: { kind: "disk-restored" } } }]);
+  expect(told.said).toEqual([]);
+});

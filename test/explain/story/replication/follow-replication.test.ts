@@ -1,6 +1,7 @@
 // @module-tag slow
 import { expect, test } from "vitest";
 import type { Story } from "../../../../explain/story/story.ts";
+import { MILLISECOND } from "../../../../host/time.ts";
 import { ask, faultOn, forgetfulPrimary, ownSums, primaryBackup, quorums, tell, twoRounds } from "./servers.ts";
 import { listFacts } from "../told.ts";
 import { listParts, type Fact, type FactOf } from "../../../../explain/story/fact.ts";
@@ -62,6 +63,30 @@ test("backups that confirmed a write before their syncs are named, and no single
   expect(stated(story, "led-without")).toMatchObject({ host: "n1" });
   const logged = stepsOf(story, "event").filter(({ data }) => data.kind === "program-logged");
   expect(Math.max(...early.map(({ rank }) => rank))).toBeLessThan(Math.min(...logged.map(({ rank }) => rank)));
+});
+
+test.each([
+  { fault: { kind: "wipe" }, shownAs: "host-wiped" },
+  { fault: { kind: "restore", age: 50 * MILLISECOND }, shownAs: "disk-restored" },
+] as const)(
+  "backups lose a synced write in the fault $fault.kind, and not in the power loss with which that begins",
+  async ({ fault, shownAs }) => {
+    const faults = [faultOn(["n1", "n2"], 80, 10, fault), faultOn(["n0"], 80, 900, { kind: "kill" })];
+    const story = await tell(primaryBackup("none"), [ask(60, "n0", write("v1")), ask(600, "n1", READ)], faults);
+    expect(stated(story, "copies-lost")).toMatchObject({ hosts: ["n1", "n2"], how: fault.kind });
+    expect(stepsOf(story, "fault")[0].event).toMatchObject({ hosts: ["n1", "n2"], data: { kind: shownAs } });
+  },
+);
+
+test("a power loss that has taken a write stays the cause if the disks are wiped later", async () => {
+  const faults = [
+    faultOn(["n1", "n2"], 80, 10, POWER_LOSS),
+    faultOn(["n1", "n2"], 150, 10, { kind: "wipe" }),
+    faultOn(["n0"], 80, 900, { kind: "kill" }),
+  ];
+  const steps = [ask(60, "n0", write("v1")), ask(700, "n1", READ)];
+  const story = await tell(primaryBackup("backup-never-syncs"), steps, faults);
+  expect(stated(story, "copies-lost")).toMatchObject({ hosts: ["n1", "n2"], how: "power", stage: "unsynced" });
 });
 
 test("a replaced primary that answers a read is named with both epochs", async () => {
