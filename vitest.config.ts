@@ -47,6 +47,10 @@ export default defineConfig({
         name: "slow",
         description: "Takes more than about a tenth of a second, so `npm test` leaves it to the gate.",
       },
+      {
+        name: "long",
+        description: "Takes more than about three seconds, so only the second tier of the gate runs it.",
+      },
     ],
     // Hunts would otherwise write their page into the checkout, and a test could get the survey of another.
     env: { FAULTLINE_HUNT_PAGE: "off", FAULTLINE_CACHE: "off" },

@@ -18,53 +18,8 @@ const NEWER_PLATFORM_TESTS = ["test/programs/crash/fresh-process.test.ts", "test
 /** The unit tests that start many commands. The first tier runs them on the fastest version, which has a compile cache. */
 const COMMAND_TESTS = testsOf(["hunt", "library", "cli"]);
 
-/** These few files take most of the time of all unit tests, so their slow tests are left to the second tier. */
-const LONG_TESTS = [
-  "test/evaluation/choice/choose-properties.test.ts",
-  "test/evaluation/choice/sites/properties.test.ts",
-  "test/evaluation/choice/sites/simulated.test.ts",
-  "test/evaluation/experiments.test.ts",
-  "test/evaluation/latency.test.ts",
-  "test/evaluation/performance.test.ts",
-  "test/evaluation/site-losses.test.ts",
-  "test/report-ui/challenges/prospects.test.ts",
-  "test/report-ui/decision/advice-properties.test.ts",
-  "test/report-ui/lesson/sentences.test.ts",
-  "test/report-ui/picture/picture.test.ts",
-  "test/report-ui/story/story-pictures.test.ts",
-  "test/explain/picture/film.test.ts",
-  "test/explain/story/every-story.test.ts",
-  "test/explain/story/planted-bugs.test.ts",
-  "test/explain/story/planted-shard-bugs.test.ts",
-  "test/explain/story/tell.test.ts",
-  "test/explain/twin/modes.test.ts",
-  "test/runs/crash/engine/bugs.test.ts",
-  "test/runs/sabotage.test.ts",
-  "test/scenarios/aims/aims.test.ts",
-  "test/scenarios/hazards/sharp.test.ts",
-  "test/topologies/faults.test.ts",
-  "test/topologies/object-store/download.test.ts",
-  "test/topologies/raft/core/planted.test.ts",
-  "test/topologies/sharded/moves.test.ts",
-];
-const LONG_COMMAND_TESTS = [
-  "test/cli/commands/compare.test.ts",
-  "test/cli/commands/start.test.ts",
-  "test/cli/compare/real-row.test.ts",
-  "test/cli/own-design.test.ts",
-  "test/cli/replay/other-build.test.ts",
-  "test/cli/replay/twin/against.test.ts",
-  "test/cli/review/write-review.test.ts",
-  "test/cli/run/known-runs.test.ts",
-  "test/cli/run/run-and-report.test.ts",
-  "test/cli/slow-server.test.ts",
-  "test/hunt/cached-survey.test.ts",
-  "test/hunt/tolerated-faults.test.ts",
-  "test/library/workloads/store-variants.test.ts",
-];
-
-/** @param {readonly string[]} paths files, or folders that end in a slash */
-const exclude = (paths) => paths.map((path) => `--exclude '${path.replace(/\/$/, "/**")}'`).join(" ");
+/** @param {readonly string[]} folders each ends in a slash */
+const exclude = (folders) => folders.map((folder) => `--exclude '${folder}**'`).join(" ");
 
 /** Where `faultline start` writes the report that several checks read. */
 const START = "out/renew/start";
@@ -95,23 +50,17 @@ const choosePart = (parts) => `${chooseNumber(parts)}/${parts}`;
 const shard = (check) => `--shard ${choosePart(PARTS[check])} --blob out/${check}.blob`;
 
 const SHORT_OUTPUT = "--reporter ./tooling/short-reporter.js";
+/** The few tests with the tag `long` take most of the time of all unit tests, so job long-tests runs them. */
+const NOT_LONG = "--tagsFilter '!long'";
 /** Runs tests at their full size; see test/support/thorough.ts. */
 const THOROUGH = "FAULTLINE_THOROUGH=1";
 
 /** What `.ci/run` runs: every kind of check, with a sample of the longest. @type {readonly Job[]} */
 export const FIRST_TIER = [
-  {
-    name: "tests",
-    commands: [
-      `npm test -- --slow ${exclude([...PLATFORM_TESTS, ...COMMAND_TESTS, ...LONG_TESTS])}`,
-      `vitest run --tagsFilter '!slow' ${SHORT_OUTPUT} ${[...LONG_TESTS, ...LONG_COMMAND_TESTS].join(" ")}`,
-    ],
-  },
+  { name: "tests", commands: [`npm test -- --slow ${exclude([...PLATFORM_TESTS, ...COMMAND_TESTS])}`] },
   {
     name: "command-tests",
-    commands: [
-      `vitest run ${SHORT_OUTPUT} ${[...COMMAND_TESTS, ...NEWER_PLATFORM_TESTS].join(" ")} ${exclude(LONG_COMMAND_TESTS)}`,
-    ],
+    commands: [`vitest run ${NOT_LONG} ${SHORT_OUTPUT} ${[...COMMAND_TESTS, ...NEWER_PLATFORM_TESTS].join(" ")}`],
   },
   {
     name: "package",
@@ -120,7 +69,7 @@ export const FIRST_TIER = [
   },
   {
     name: "platform-tests",
-    commands: [`vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
+    commands: [`vitest run ${NOT_LONG} ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
     checksPlatform: true,
   },
   { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
@@ -158,11 +107,16 @@ export const FIRST_TIER = [
  */
 export const SECOND_TIER = [
   {
+    name: "long-tests",
+    covers: "the unit tests that have the tag long, such as the stories of planted bugs",
+    commands: [`${THOROUGH} vitest run --tagsFilter long ${SHORT_OUTPUT}`],
+  },
+  {
     name: "tests-full",
-    covers: `property tests of clusters at full size, and ${LONG_TESTS.length} long files, such as the stories of planted bugs`,
+    covers: "property tests of clusters at full size",
     // Only the tests that import thorough.ts do more at their full size.
     commands: [
-      `${THOROUGH} vitest related test/support/thorough.ts ${LONG_TESTS.join(" ")} --run --passWithNoTests=false ${SHORT_OUTPUT}`,
+      `${THOROUGH} vitest related test/support/thorough.ts --run ${NOT_LONG} --passWithNoTests=false ${SHORT_OUTPUT}`,
     ],
   },
   {
@@ -234,7 +188,7 @@ export const SECOND_TIER = [
   },
   {
     name: "platform-tests-full",
-    covers: `the tests of the command line, the hunt and the library on the oldest Node, with ${LONG_COMMAND_TESTS.length} long files`,
+    covers: "all tests of the command line, the hunt and the library on the oldest Node",
     commands: [`vitest run ${SHORT_OUTPUT} ${COMMAND_TESTS.join(" ")}`],
     checksPlatform: true,
   },

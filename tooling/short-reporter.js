@@ -3,16 +3,17 @@ import { DefaultReporter } from "vitest/node";
 const SLOWEST = 5;
 
 /**
- * Removes the tests that belong to the gate, which Vitest would count as skipped, and the groups that have no others.
+ * Removes the tests that belong to another tier, which Vitest would count as skipped, and the groups that have no others.
  *
  * @template {import("vitest").RunnerTask} Task
  * @param {readonly Task[]} tasks
+ * @param {readonly string[]} filters Vitest's option --tagsFilter, in which "!slow" leaves out the tag "slow"
  * @returns {Task[]}
  */
-function withoutSlowTests(tasks) {
+function withoutOmittedTests(tasks, filters) {
   return tasks.flatMap((task) => {
-    if (task.type === "test") return task.tags?.includes("slow") ? [] : [task];
-    const kept = withoutSlowTests(task.tasks);
+    if (task.type === "test") return task.tags?.some((tag) => filters.includes(`!${tag}`)) ? [] : [task];
+    const kept = withoutOmittedTests(task.tasks, filters);
     // A file that cannot be loaded has no tests either, but it must be counted.
     return kept.length === 0 && task.result?.state !== "fail" ? [] : [{ ...task, tasks: kept }];
   });
@@ -33,7 +34,7 @@ export default class ShortReporter extends DefaultReporter {
    * @param {Parameters<DefaultReporter["reportTestSummary"]>} summary
    */
   reportTestSummary(...[files, ...rest]) {
-    super.reportTestSummary(this.ctx.config.tagsFilter?.includes("!slow") ? withoutSlowTests(files) : files, ...rest);
+    super.reportTestSummary(withoutOmittedTests(files, this.ctx.config.tagsFilter ?? []), ...rest);
   }
 
   /**

@@ -1,6 +1,6 @@
 /**
- * `npm test`: the static checks and the unit tests. `--slow` adds the slow checks and tests, and `--thorough` also
- * runs the tests at their full size. All other arguments go to Vitest.
+ * `npm test`: the static checks and the unit tests. `--slow` adds the slow checks and tests. `--thorough` also adds
+ * the long tests, and runs all tests at their full size. All other arguments go to Vitest.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -52,13 +52,18 @@ async function check(name) {
   return { passed, report: `${passed ? "✔" : "✘"} npm run ${name}  ${seconds} s\n${passed ? "" : printed}` };
 }
 
-/** Lists the files that have only slow tests. Vitest would load each, with all that it imports, and then run nothing. */
-function listSlowFiles() {
-  return readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
+/**
+ * Returns the options of Vitest that leave out the tests with a tag. They also exclude the files that have the tag as a
+ * whole, because Vitest would load each, with all that it imports, and then run nothing.
+ *
+ * @param {string} tag
+ */
+function omitTagged(tag) {
+  const comment = new RegExp(`^// @module-tag ${tag}$`, "m");
+  const files = readdirSync(join(root, "test"), { recursive: true, encoding: "utf8" })
     .map((path) => `test/${path.replaceAll(sep, "/")}`)
-    .filter(
-      (path) => path.endsWith(".test.ts") && /^\/\/ @module-tag slow$/m.test(readFileSync(join(root, path), "utf8")),
-    );
+    .filter((path) => path.endsWith(".test.ts") && comment.test(readFileSync(join(root, path), "utf8")));
+  return [`--tagsFilter=!${tag}`, ...files.map((path) => `--exclude=${path}`)];
 }
 
 // The checks run beside the tests, because tests that wait for a timer or a program leave processors idle.
@@ -72,7 +77,8 @@ const words = [
   vitest,
   "run",
   ...output,
-  ...(includesSlow ? [] : ["--tagsFilter=!slow", ...listSlowFiles().map((path) => `--exclude=${path}`)]),
+  ...(includesSlow ? [] : omitTagged("slow")),
+  ...(isThorough ? [] : omitTagged("long")),
   ...given,
 ];
 const tested = ended(spawn(process.execPath, words, { cwd: root, env, stdio: "inherit" }));
@@ -81,4 +87,4 @@ for (const name of includesSlow ? ALL_CHECKS : QUICK_CHECKS) outcomes.push(await
 process.exitCode = (await tested) && outcomes.every(({ passed }) => passed) ? 0 : 1;
 process.stdout.write(`\n${outcomes.map(({ report }) => report).join("")}`);
 if (!includesSlow)
-  process.stdout.write("npm run test:thorough adds the slow tests, lint with types, boundaries and knip.\n");
+  process.stdout.write("npm run test:thorough adds the slow and long tests, lint with types, boundaries and knip.\n");

@@ -81,7 +81,7 @@ describe.each([
   { page: "docs/ci.md", suite: null, nightSuite: null },
   { page: "docs/own-tests.md", suite: "ci", nightSuite: "nightly" },
 ])("$page", ({ page, suite, nightSuite }) => {
-  test("its shell commands work one after the other", { tags: ["slow"] }, async () => {
+  test("its shell commands work one after the other", { tags: ["long"] }, async () => {
     const folder = folderWithNpx();
     const files = readFileSync(join(ROOT, page), "utf8").matchAll(/<!-- file: (\S+) -->\s+```\w+\n([^]*?)```/g);
     for (const [, name, content] of files) writeFileSync(join(folder, name), content);

@@ -219,7 +219,7 @@ describe("a command", () => {
     expect(report.entries.map(({ topology }) => topology)).toEqual(["single", "raft:lease"]);
   });
 
-  test("run prints its findings and a command that replays one of them", { tags: ["slow"] }, async () => {
+  test("run prints its findings and a command that replays one of them", { tags: ["long"] }, async () => {
     const run = await faultline("run compaction-race --design shared-disk:as-written --seeds 4 --workers 1");
     expect(run.code).toBe(0);
     const violated = saying("run-violated-as-expected", { expectation: saying("expect-violates", { what: "SD-2" }) });
@@ -255,7 +255,7 @@ describe("a command", () => {
     expect((await answer(line)).out).toBe(replay.out);
   });
 
-  test("a replay says how to see its findings of other kinds", { tags: ["slow"] }, async () => {
+  test("a replay says how to see its findings of other kinds", { tags: ["long"] }, async () => {
     const { plan } = await firstRun(plansOf("failover", "raft:as-written"), {
       where: ({ report }) => new Set(report.findings.map(({ kind }) => kind)).size > 1,
     });

@@ -57,11 +57,15 @@ test("a deleted value that came back has that name in the replay of its case, in
   expect(texts.map(namesIn)).toEqual(texts.map(() => [say("en", "story-title-resurrected-value")]));
 });
 
-test("a hunt announces a finding under the name that its story, its summary and a later hunt give it", async () => {
-  writeFileSync(`${HOME}/twice.ts`, COUNTS_TWICE);
-  const hunt = `hunt ${HOME}/twice.ts --seed 1 --workers 1`;
-  const first = await answer(`${hunt} --runs 10 --tries 10 --cases ${HOME}/twice`);
-  const again = await answer(`${hunt} --runs 1 --tries 0 --known ${HOME}/twice --cases ${HOME}/other`);
-  const texts = [first.err, first.out, again.out, ...(await followUp(`${HOME}/twice.ts`, `${HOME}/twice`))];
-  expect(texts.map(namesIn)).toEqual(texts.map(() => [say("en", "story-title-twice")]));
-});
+test(
+  "a hunt announces a finding under the name that its story, its summary and a later hunt give it",
+  { tags: ["long"] },
+  async () => {
+    writeFileSync(`${HOME}/twice.ts`, COUNTS_TWICE);
+    const hunt = `hunt ${HOME}/twice.ts --seed 1 --workers 1`;
+    const first = await answer(`${hunt} --runs 10 --tries 10 --cases ${HOME}/twice`);
+    const again = await answer(`${hunt} --runs 1 --tries 0 --known ${HOME}/twice --cases ${HOME}/other`);
+    const texts = [first.err, first.out, again.out, ...(await followUp(`${HOME}/twice.ts`, `${HOME}/twice`))];
+    expect(texts.map(namesIn)).toEqual(texts.map(() => [say("en", "story-title-twice")]));
+  },
+);

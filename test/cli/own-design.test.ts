@@ -7,7 +7,7 @@ import { parseMeasurements } from "../../evaluation/saved/measurements.ts";
 import { pattern, saying } from "../support/saying.ts";
 import { faultline } from "./support/faultline.ts";
 
-const SLOW = { tags: ["slow"] };
+const LONG = { tags: ["long"] };
 const CHAIN = readFileSync(join(import.meta.dirname, "../../cli/project/templates/designs/chain.ts"), "utf8");
 const home = mkdtempSync(join(tmpdir(), "faultline-own-"));
 afterAll(() => rmSync(home, { recursive: true }));
@@ -25,7 +25,7 @@ const run = (design: string) => faultline(`run hazard-crash --design ${design} -
 const start = (design: string, options = "") =>
   faultline(`start ${design} --seeds 1 --workers 1 --out ${design}.out${options}`);
 
-test("a design in TypeScript may import its parts in each way that the compiler allows", SLOW, async () => {
+test("a design in TypeScript may import its parts in each way that the compiler allows", LONG, async () => {
   const design = project(CHAIN.replace("const PORT = 7500;", 'import { PORT } from "./a.ts";'), {
     "a.ts": 'export * from "./b.js";',
     "b.ts": 'import { Port, Whole } from "./c"; export const PORT: Whole = Port.Chain;',
@@ -36,13 +36,13 @@ test("a design in TypeScript may import its parts in each way that the compiler 
   expect(err).not.toMatch(/warning/i);
 });
 
-test("a syntax error in an imported file is named with its line", SLOW, async () => {
+test("a syntax error in an imported file is named with its line", LONG, async () => {
   const { code, err } = await run(project('import "./a.ts";', { "a.ts": "let a: number;\nlet b = );" }));
   expect(code).toBe(254);
   expect(err).toMatch(saying("scenario-unloadable", { reason: /.*a\.ts:2:9/ }));
 });
 
-test("a crash is the first finding, and is told with its error and its line", SLOW, async () => {
+test("a crash is the first finding, and is told with its error and its line", LONG, async () => {
   const { out } = await run(project(CHAIN.replace("deadline:", "timeout:")));
   const line = CHAIN.split("\n").findIndex((each) => each.includes("deadline:")) + 1;
   expect(out).toMatch(pattern`violated +2 +${saying("story-title-node-crashed")}`);
@@ -61,13 +61,13 @@ test.each([
     'cores: () => [["node1"]], route:',
     saying("warning-unknown-host", { where: /.*mine\.ts: cores/, key: "node1", known: "node-1, node-2" }),
   ],
-])("with '%s' changed to '%s', the design runs and gets one warning", SLOW, async (right, slip, warning) => {
+])("with '%s' changed to '%s', the design runs and gets one warning", LONG, async (right, slip, warning) => {
   const { code, err } = await run(project(CHAIN.replace(right, slip)));
   expect([0, 1, 2]).toContain(code);
   expect(err.match(new RegExp(warning, "g")), err).toHaveLength(1);
 });
 
-test("start neither measures a broken design nor recommends another, and offers a hunt", SLOW, async () => {
+test("start neither measures a broken design nor recommends another, and offers a hunt", LONG, async () => {
   const design = project(CHAIN.replace("sync: true", "sync: false"));
   const { code, out } = await start(design);
   expect(code).toBe(1);
@@ -79,7 +79,7 @@ test("start neither measures a broken design nor recommends another, and offers 
   expect(out).toContain(`faultline hunt ${design}\n`);
 });
 
-test("start tells what happened to a sound design before it measures it, and then puts it first", SLOW, async () => {
+test("start tells what happened to a sound design before it measures it, and then puts it first", LONG, async () => {
   const { out, err } = await start(project(CHAIN), " --json");
   expect(JSON.parse(out)).toMatchObject({ ended: "complete", measurements: { designs: [{}] } });
   const heading = saying("hazard-group-own");
@@ -90,7 +90,7 @@ test("start tells what happened to a sound design before it measures it, and the
   expect(err).toMatch(pattern`${outcome}[^]*${saying("start-measuring")}[^]*${measured}[^]*${others}`);
 });
 
-test("the start of a design that uploads whole tables ends, with its throughput measured", SLOW, async () => {
+test("the start of a design that uploads whole tables ends, with its throughput measured", LONG, async () => {
   const folder = join(home, "slatedb");
   const { code } = await faultline(`start examples/slatedb/repaired.ts --seeds 1 --workers 1 --out ${folder}`);
   // With a single seed, some expectations stay undecided.

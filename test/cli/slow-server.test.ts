@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { existsSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

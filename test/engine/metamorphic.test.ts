@@ -44,7 +44,7 @@ async function compareWithModel(provider: DiskProvider, sets: typeof OPTION_SETS
 }
 
 describe("the same operations", () => {
-  it("give the same results with every set of options, and the same as a sorted list", async () => {
+  it("give the same results with every set of options, and the same as a sorted list", { tags: ["long"] }, async () => {
     await compareWithModel(MEMORY_DISK, OPTION_SETS, RUNS);
   });
 

@@ -195,7 +195,7 @@ describe("a salvage", () => {
     length: fc.integer({ min: 1, max: 300 }),
   });
 
-  it("gives every key outside of the named ranges its right value", async () => {
+  it("gives every key outside of the named ranges its right value", { tags: ["long"] }, async () => {
     const writes = fc.array(write, { maxLength: 400, size: "max" });
     const compressions = fc.constantFrom("none", "snappy", "deflate");
     await fc.assert(

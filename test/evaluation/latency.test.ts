@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { describe, expect, test } from "vitest";
 import { readSystem } from "../../evaluation/choice/read-system.ts";
 import { arrangementOf, storageOf } from "../../evaluation/choice/sites/arrangement.ts";

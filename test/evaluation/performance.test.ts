@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { describe, expect, test } from "vitest";
 import { requestCostOf } from "../../evaluation/costs.ts";
 import { EXPERIMENTS, runsOf } from "../../evaluation/experiments.ts";

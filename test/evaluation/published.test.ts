@@ -25,16 +25,20 @@ function expectWithinFivePercent(measured: number | null | undefined, publishedM
   expect(Number(measured) / MILLISECOND).toBeLessThan(1.05 * publishedMs);
 }
 
-test("a write from each of three regions takes as long as published, and its p99 a few milliseconds more", async () => {
-  const values = await runExperiment("load", RAFT, REGIONS);
-  for (const [site, published] of [186, 471, 370].entries()) {
-    expectWithinFivePercent(values[`writeP50/${site}`], published);
-    // The slowest ping is typically 4.2 ms above the mean, and 9.9 ms for one pair of regions in ten.
-    const tail = (Number(values[`writeP99/${site}`]) - Number(values[`writeP50/${site}`])) / MILLISECOND;
-    expect(tail).toBeGreaterThan(1);
-    expect(tail).toBeLessThan(9.9);
-  }
-});
+test(
+  "a write from each of three regions takes as long as published, and its p99 a few milliseconds more",
+  { tags: ["long"] },
+  async () => {
+    const values = await runExperiment("load", RAFT, REGIONS);
+    for (const [site, published] of [186, 471, 370].entries()) {
+      expectWithinFivePercent(values[`writeP50/${site}`], published);
+      // The slowest ping is typically 4.2 ms above the mean, and 9.9 ms for one pair of regions in ten.
+      const tail = (Number(values[`writeP99/${site}`]) - Number(values[`writeP50/${site}`])) / MILLISECOND;
+      expect(tail).toBeGreaterThan(1);
+      expect(tail).toBeLessThan(9.9);
+    }
+  },
+);
 
 test("after the loss of the leader's region, a write takes as long as published", async () => {
   const values = await runExperiment("siteLoss", RAFT, REGIONS);
@@ -48,6 +52,7 @@ test.each([
   { what: "linearizable reads at all members", id: "replicaRate", reads: 1, published: 141_578 },
 ] as const)(
   "by default, Raft carries as many $what as etcd, within a factor of two",
+  { tags: ["long"] },
   async ({ id, reads, published }) => {
     const { rate } = await runExperiment(id, RAFT, readSystem({ load: { reads } }).system);
     expect(rate).toBeGreaterThan(published / 2);

@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { describe, expect, test } from "vitest";
 import { latencyBySite, measuredSiteLosses } from "../../evaluation/figures/by-site.ts";
 import { sitesOf } from "../../evaluation/sites/sites.ts";

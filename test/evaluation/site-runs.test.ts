@@ -61,12 +61,16 @@ describe("at sites", () => {
     expect(values["readP50"]).toBeLessThan(30 * MILLISECOND);
   });
 
-  test("a sharded cluster reads each key at the node of the clients' site that has it", async () => {
-    const sites = { a: { machines: 2 }, b: { machines: 2, clients: 1 }, c: { machines: 2 } };
-    const file = { sites, leader: "b", machines: { copies: 3, shards: 3 }, roundTrip: { "node-node": "10ms" } };
-    const { readP99 } = await valuesOf("replicaLoad", "sharded:lease", systemOf(file));
-    expect(readP99).toBeLessThan(5 * MILLISECOND);
-  });
+  test(
+    "a sharded cluster reads each key at the node of the clients' site that has it",
+    { tags: ["long"] },
+    async () => {
+      const sites = { a: { machines: 2 }, b: { machines: 2, clients: 1 }, c: { machines: 2 } };
+      const file = { sites, leader: "b", machines: { copies: 3, shards: 3 }, roundTrip: { "node-node": "10ms" } };
+      const { readP99 } = await valuesOf("replicaLoad", "sharded:lease", systemOf(file));
+      expect(readP99).toBeLessThan(5 * MILLISECOND);
+    },
+  );
 
   test("shards have their leaders at one site only if the system names it", () => {
     const topology = named("sharded:read-index");

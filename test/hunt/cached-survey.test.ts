@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { existsSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";

@@ -102,7 +102,7 @@ describe("two flaws that lose writes under different faults", () => {
     expect(readdirSync(all.request.cases)).toHaveLength(2);
   });
 
-  test("give the same result with more workers", async () => {
+  test("give the same result with more workers", { tags: ["long"] }, async () => {
     const again = await hunt(FLAWS, { known: [], workers: 3, cases: all.request.cases });
     expect(huntJson(again, "en")).toBe(huntJson(all, "en"));
   });

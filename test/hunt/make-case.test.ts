@@ -53,7 +53,7 @@ const writeDesign = (name: string, onWrite: string, limits = {}): string =>
 
 const twoInvariants = writeDesign("invariants.mjs", "", { shallow: 1, deep: 5 });
 
-test("shrinking keeps the chosen invariant, also when its case is shrunk again", async () => {
+test("shrinking keeps the chosen invariant, also when its case is shrunk again", { tags: ["long"] }, async () => {
   const file = join(home, "deep.json");
   await answer(`shrink ${scenario} --design ${twoInvariants} --seed 1 --finding deep --tries 1 --out ${file}`);
   await answer(`shrink ${file} --tries 150 --out ${file}`);
@@ -61,20 +61,24 @@ test("shrinking keeps the chosen invariant, also when its case is shrunk again",
   expect(planSize(read(file).plan)).toBe(5);
 });
 
-test("shrinking a case without --out writes into the current folder, and says how to replace the case", async () => {
-  const cwd = join(home, "project");
-  const original = "cases/old.json";
-  const path = join(cwd, original);
-  await answer(`shrink ${scenario} --design ${twoInvariants} --seed 1 --tries 1 --out ${path}`);
-  const before = read(path);
-  const launcher = join(import.meta.dirname, "../../cli/faultline.js");
-  const words = [launcher, "shrink", original, "--tries", "5", "--lang", "en"];
-  const { stdout } = spawnSync(process.execPath, words, { cwd, encoding: "utf8" });
-  const file = "writes-invariants-1.json";
-  expect(stdout.replaceAll(/\s+/g, " ")).toMatch(saying("shrink-original-kept", { file, original, word: original }));
-  expect(planSize(read(join(cwd, file)).plan)).toBeLessThan(planSize(before.plan));
-  expect(read(path)).toEqual(before);
-});
+test(
+  "shrinking a case without --out writes into the current folder, and says how to replace the case",
+  { tags: ["long"] },
+  async () => {
+    const cwd = join(home, "project");
+    const original = "cases/old.json";
+    const path = join(cwd, original);
+    await answer(`shrink ${scenario} --design ${twoInvariants} --seed 1 --tries 1 --out ${path}`);
+    const before = read(path);
+    const launcher = join(import.meta.dirname, "../../cli/faultline.js");
+    const words = [launcher, "shrink", original, "--tries", "5", "--lang", "en"];
+    const { stdout } = spawnSync(process.execPath, words, { cwd, encoding: "utf8" });
+    const file = "writes-invariants-1.json";
+    expect(stdout.replaceAll(/\s+/g, " ")).toMatch(saying("shrink-original-kept", { file, original, word: original }));
+    expect(planSize(read(join(cwd, file)).plan)).toBeLessThan(planSize(before.plan));
+    expect(read(path)).toEqual(before);
+  },
+);
 
 test.each([
   ["error", `demand(writes < 5 && key == writes, writes < 5 ? "a gap" : "full");`],

@@ -45,17 +45,21 @@ describe("after Kafka's timer has changed, a released case", () => {
   const slower = ["200 * MILLI", "240 * MILLI"] as const;
   const flaw = ['kafka("leader-epoch")', 'kafka("high-watermark")'] as const;
 
-  test("fails by the same variant with any number of workers, and its replay repeats that run", async () => {
-    const file = writeCase("flawed", { topology: write("flawed.ts", changeSource("kafka", [slower, flaw])) });
-    const { code, entry, replay, text } = await report(`run ${file} --workers 1`, faultline);
-    expect(code).toBe(1);
-    expect(text).toMatch(saying("case-variant-failed"));
-    expect((await report(`run ${file} --workers 2`, faultline)).entry).toEqual(entry);
-    const replayed: unknown = JSON.parse((await faultline(`${replay} --json`)).out);
-    expect(replayed).toMatchObject({ verdict: "violated", fingerprint: entry.unexpected[0]?.fingerprint });
-  });
+  test(
+    "fails by the same variant with any number of workers, and its replay repeats that run",
+    { tags: ["long"] },
+    async () => {
+      const file = writeCase("flawed", { topology: write("flawed.ts", changeSource("kafka", [slower, flaw])) });
+      const { code, entry, replay, text } = await report(`run ${file} --workers 1`, faultline);
+      expect(code).toBe(1);
+      expect(text).toMatch(saying("case-variant-failed"));
+      expect((await report(`run ${file} --workers 2`, faultline)).entry).toEqual(entry);
+      const replayed: unknown = JSON.parse((await faultline(`${replay} --json`)).out);
+      expect(replayed).toMatchObject({ verdict: "violated", fingerprint: entry.unexpected[0]?.fingerprint });
+    },
+  );
 
-  test("passes on the repaired design, and says how much was tried", async () => {
+  test("passes on the repaired design, and says how much was tried", { tags: ["long"] }, async () => {
     const file = writeCase("repaired", { topology: write("repaired.ts", changeSource("kafka", [slower])) });
     const { code, entry, text } = await report(`run ${file} --workers 1 --variants 8`, faultline);
     expect([code, entry.retest]).toMatchObject([0, { variants: 8, original: { runs: 1 }, problems: [] }]);
@@ -96,7 +100,7 @@ describe("a case whose faults wait for a message that is gone", () => {
   const flawed = { ...outdated, topology: VOLATILE };
   const repaired = { ...outdated, topology: "single" };
 
-  test("fails by a seed of its scenario, which becomes a new case once", async () => {
+  test("fails by a seed of its scenario, which becomes a new case once", { tags: ["long"] }, async () => {
     const folder = dirname(writeCase("renamed", flawed));
     const words = `run --cases ${folder} --workers 1 --variants 2`;
     const { code, entry, text } = await report(words);

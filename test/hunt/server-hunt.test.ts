@@ -45,19 +45,23 @@ function hunt(runs: number, run: PlanRunner = runSerial, workers = 1, more: Part
   });
 }
 
-test("only a server whose requests overlap gets its races early, but every server gets stalled disks", async () => {
-  const [serial, overlapping] = [createStore(), createStore(SAVE.asynchronous)];
-  const surveys = [(await surveySerial()).survey, await surveyDesign(overlapping, thisThread)];
-  expect(surveys.map((survey) => survey?.traffic?.requestsOverlap)).toEqual([undefined, true]);
-  const [ofSerial, ofOverlapping] = [serial, overlapping].map((design, place) => {
-    const { runAt } = huntSchedule(design, surveys[place]);
-    const runs = Array.from({ length: 120 }, (_, index) => runAt(index, 1));
-    return runs.flatMap(({ scenario, kind }) => (kind === undefined ? scenario.name : [])).slice(0, 6);
-  });
-  expect(ofSerial).toContain("stalled-disk");
-  expect(ofSerial).not.toContain("busy-clients");
-  expect(ofOverlapping[0]).toBe("busy-clients");
-});
+test(
+  "only a server whose requests overlap gets its races early, but every server gets stalled disks",
+  { tags: ["long"] },
+  async () => {
+    const [serial, overlapping] = [createStore(), createStore(SAVE.asynchronous)];
+    const surveys = [(await surveySerial()).survey, await surveyDesign(overlapping, thisThread)];
+    expect(surveys.map((survey) => survey?.traffic?.requestsOverlap)).toEqual([undefined, true]);
+    const [ofSerial, ofOverlapping] = [serial, overlapping].map((design, place) => {
+      const { runAt } = huntSchedule(design, surveys[place]);
+      const runs = Array.from({ length: 120 }, (_, index) => runAt(index, 1));
+      return runs.flatMap(({ scenario, kind }) => (kind === undefined ? scenario.name : [])).slice(0, 6);
+    });
+    expect(ofSerial).toContain("stalled-disk");
+    expect(ofSerial).not.toContain("busy-clients");
+    expect(ofOverlapping[0]).toBe("busy-clients");
+  },
+);
 
 test("parts with different first seeds try each item once, and those with the same seed share no random run", async () => {
   const [design, { survey }] = [createStore(), await surveySerial()];

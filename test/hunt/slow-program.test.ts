@@ -60,19 +60,23 @@ async function huntStore(parts: StoreParts, runs: number) {
   return { outcome, totals, total };
 }
 
-test("a slow program is surveyed once, and after its checklist it is told how long to hunt", async () => {
-  const { outcome, totals } = await huntStore({}, 3);
-  // The surveys of the storage, the phases and the traffic, and the first run with its repetition.
-  expect(totals[0]).toBe(5);
-  const print = (search: HuntRequest["search"]): string => {
-    const out = textTerminal();
-    printHunt(out, { ...outcome, checklistSeconds: undefined, request: { ...outcome.request, search } });
-    return out.text;
-  };
-  const longer = saying("hunt-next-longer", { runs: saying("count-run", { count: 3 }) });
-  expect(print({ runs: Infinity, seconds: 18 })).toMatch(pattern`${longer}\n.* --time 100m\n`);
-  expect(print({ runs: 3, seconds: 18 })).not.toContain("--time");
-});
+test(
+  "a slow program is surveyed once, and after its checklist it is told how long to hunt",
+  { tags: ["long"] },
+  async () => {
+    const { outcome, totals } = await huntStore({}, 3);
+    // The surveys of the storage, the phases and the traffic, and the first run with its repetition.
+    expect(totals[0]).toBe(5);
+    const print = (search: HuntRequest["search"]): string => {
+      const out = textTerminal();
+      printHunt(out, { ...outcome, checklistSeconds: undefined, request: { ...outcome.request, search } });
+      return out.text;
+    };
+    const longer = saying("hunt-next-longer", { runs: saying("count-run", { count: 3 }) });
+    expect(print({ runs: Infinity, seconds: 18 })).toMatch(pattern`${longer}\n.* --time 100m\n`);
+    expect(print({ runs: 3, seconds: 18 })).not.toContain("--time");
+  },
+);
 
 test.each([
   ["never compacts", {}, 5],
@@ -110,15 +114,18 @@ test("a hunt says to build a program again before its repair is checked, and tha
   expect(out.text).not.toContain("--against HEAD");
 });
 
-test("the need and the story of a finding cost a slow program few runs, and a replay repeats none of its reruns", async () => {
-  const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
-  expect(outcome.findings[0].story.faults).toMatchObject({ needed: 1, complete: true });
-  expect(outcome.findings[0].need).toEqual({ needs: "power-loss" });
-  // One run uses ext4, two try kills in place of the power loss, and one is their control. One run judges the plan, one
-  // records it, one spares the file, and two leave out one of the two faults each.
-  expect(total - totals.at(-1)).toBe(9);
-  // A replay runs on two threads, so a file counts its runs.
-  const source = `
+test(
+  "the need and the story of a finding cost a slow program few runs, and a replay repeats none of its reruns",
+  { tags: ["long"] },
+  async () => {
+    const { outcome, totals, total } = await huntStore(UNSYNCED, 20);
+    expect(outcome.findings[0].story.faults).toMatchObject({ needed: 1, complete: true });
+    expect(outcome.findings[0].need).toEqual({ needs: "power-loss" });
+    // One run uses ext4, two try kills in place of the power loss, and one is their control. One run judges the plan, one
+    // records it, one spares the file, and two leave out one of the two faults each.
+    expect(total - totals.at(-1)).toBe(9);
+    // A replay runs on two threads, so a file counts its runs.
+    const source = `
     import { appendFileSync } from "node:fs";
     import { wasiDesign } from "faultline/wasi";
     const plain = wasiDesign(new URL("./store.wasm", import.meta.url), ${JSON.stringify(OPTIONS)});
@@ -127,10 +134,11 @@ test("the need and the story of a finding cost a slow program few runs, and a re
       return plain.wasiProgram.open(config);
     }
     export default { ...plain, wasiProgram: { ...plain.wasiProgram, open, interleaves: true } };`;
-  writeFileSync(outcome.request.word, source);
-  expect((await faultline(`replay ${outcome.findings[0].file as string}`)).code).toBe(1);
-  expect(readFileSync(join(folder, "runs"), "utf8")).toBe("xx");
-});
+    writeFileSync(outcome.request.word, source);
+    expect((await faultline(`replay ${outcome.findings[0].file as string}`)).code).toBe(1);
+    expect(readFileSync(join(folder, "runs"), "utf8")).toBe("xx");
+  },
+);
 
 test("the first try of shrinking drops what came after the finding, and changes nothing before it", async () => {
   const design = createSlowStore({ load: "" });

@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";

@@ -53,6 +53,7 @@ async function hunt(design: string, limits = "--runs 4 --workers 2"): Promise<Hu
 // While this project measures its own coverage, a hunt lists no functions.
 test.skipIf(isCoverageMeasured())(
   "a pass names the functions that neither the server nor its adapter has called, at their written lines",
+  { tags: ["long"] },
   async () => {
     const design = `${folderWith(SERVER)}/design.mjs`;
     const { unreached, ...rest } = await hunt(design);
@@ -104,7 +105,7 @@ test.skipIf(isCoverageMeasured())("a pass names the functions of a module that a
   expect(unreached.functions.uncalled.map(({ name }) => name)).toEqual(["repair"]);
 });
 
-test("a pass of a built-in design names the coverage points that it has not reached", async () => {
+test("a pass of a built-in design names the coverage points that it has not reached", { tags: ["long"] }, async () => {
   const { points } = (await hunt("raft")).unreached!;
   expect(points.unreached.length).toBeGreaterThan(0);
   expect(points.unreached.length).toBeLessThan(points.total);

@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 /** No sabotage of a correct design that breaks one of its promises may pass. */
 import { describe, expect, test } from "vitest";
 import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";

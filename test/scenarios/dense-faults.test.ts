@@ -140,7 +140,7 @@ const isCrashOfAll = (fault: FaultReport) => isCrash(fault) && fault.strike.host
 test.each([
   ["a node freezes while it starts", isCrash, isFreeze],
   ["all nodes crash while one catches up", isFreeze, isCrashOfAll],
-])("%s, and Raft keeps its promises", async (_, isFirst, isSecond) => {
+])("%s, and Raft keeps its promises", { tags: ["long"] }, async (_, isFirst, isSecond) => {
   const followsAtOnce = ({ strike: first }: FaultReport, { strike: second }: FaultReport) =>
     second.hosts.includes(first.hosts[0]) && second.from >= first.to && second.from < first.to + 20 * MILLISECOND;
   const { report } = await findSeed((await fit(raft)).run, (run) => {

@@ -92,12 +92,16 @@ function hunt(design: Topology, runs: number) {
   });
 }
 
-test("a hunt performs a model's own action, and finds the loss if a crash interrupts it", async () => {
-  const { findings } = await hunt(createStore(false), 400);
-  const faults = findings[0].plan.faults.map(({ fault }) => fault);
-  expect(faults).toContainEqual({ kind: "operator", action: "rewrite-log" });
-  expect(faults.filter(({ kind }) => kind === "kill" || kind === "power-loss")).toHaveLength(1);
-});
+test(
+  "a hunt performs a model's own action, and finds the loss if a crash interrupts it",
+  { tags: ["long"] },
+  async () => {
+    const { findings } = await hunt(createStore(false), 400);
+    const faults = findings[0].plan.faults.map(({ fault }) => fault);
+    expect(faults).toContainEqual({ kind: "operator", action: "rewrite-log" });
+    expect(faults.filter(({ kind }) => kind === "kill" || kind === "power-loss")).toHaveLength(1);
+  },
+);
 
 test("a hunt leaves out an action that accepts a loss, and lists it as not tested", async () => {
   const outcome = await hunt(createStore(true), 20);

@@ -100,7 +100,7 @@ const withoutCare = numbered.filter(([id]) => id === "single" || id === "shared-
 describe.each(withoutCare)("%s", (id, seeded) => {
   test.each([COMPACTION, MANIFESTS].map((scenario) => [scenario.name, scenario] as const))(
     "breaks nothing but what is foreseen: %s",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async (_name, scenario) => {
       const expectation = expectationOf(scenario, id);
       let planned = 0;
@@ -125,7 +125,7 @@ describe.each(withoutCare)("%s", (id, seeded) => {
 
 test.each(numbered)(
   "%s never returns a value that nobody wrote, whatever fails",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async (id, seeded) => {
     // Raft tolerates nearly all of these faults, with one group or many. So does a writer whose disk is a cache.
     const tolerant = id.startsWith("raft:") || id.startsWith("sharded:") || id === "object-store:writer";
@@ -162,7 +162,7 @@ describe("the baseline has neither of the shared disk's problems", () => {
 
   test(
     "a stale manifest is impossible, because the node that writes the manifest is the only reader and reads it once",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       let renewed = 0;
       await traced(stale, 5, (plan, trace) => {
@@ -179,7 +179,7 @@ describe("the baseline has neither of the shared disk's problems", () => {
 
   test(
     "missing tables are impossible, because compaction knows all readers of the tables it deletes",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       let deleted = 0;
       await traced(race, 5, (_plan, trace) => {

@@ -15,7 +15,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 
 const SMALL = { ...DEFAULT_SYSTEM, load: { ...DEFAULT_SYSTEM.load, keys: 50 } };
 
-test("two designs are only called indistinguishable if either may be better", { tags: ["slow"] }, async () => {
+test("two designs are only called indistinguishable if either may be better", { tags: ["long"] }, async () => {
   const { code, out } = await answer("compare raft:read-index wal-stream:semi");
   expect(code).toBe(0);
   const factor = pattern`([\d.]+)|${saying("versus-range", { low: /([\d.]+)/, high: /([\d.]+)/ })}`;
@@ -32,7 +32,7 @@ test("two designs are only called indistinguishable if either may be better", { 
   }
 });
 
-test("a design without figures is told from a name that is no design", { tags: ["slow"] }, async () => {
+test("a design without figures is told from a name that is no design", { tags: ["long"] }, async () => {
   const first = async (words: string) => (await answer(words)).err.split("\n").slice(0, 2);
   expect(await first("compare sharded:lease")).toEqual([
     `error: ${say("en", "error-unmeasured", { design: "sharded:lease" })}`,
@@ -43,7 +43,7 @@ test("a design without figures is told from a name that is no design", { tags: [
   );
 });
 
-test("measures what is missing, keeps what was measured before, and repeats nothing", { tags: ["slow"] }, async () => {
+test("measures what is missing, keeps what was measured before, and repeats nothing", { tags: ["long"] }, async () => {
   const path = join(folder, "measurements.json");
   writeFileSync(path, JSON.stringify(measured({ "raft:read-index": { rest: { writeP50: 390_000 } } }, SMALL, 1)));
   const command = `compare --from ${path} --measure single --seeds 1 --workers 1`;
@@ -65,7 +65,7 @@ test("measures what is missing, keeps what was measured before, and repeats noth
 
 test(
   "measures some experiments with other costs, but no latency of a load that is too high",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const [path, system] = [join(folder, "varied.json"), join(folder, "overloaded.json5")];
     writeFileSync(system, "{ machines: { cores: 2 }, load: { keys: 50, rate: 500000 } }");
@@ -83,7 +83,7 @@ test(
   },
 );
 
-test("never mixes new seeds with those of an earlier method, and loses neither", { tags: ["slow"] }, async () => {
+test("never mixes new seeds with those of an earlier method, and loses neither", { tags: ["long"] }, async () => {
   const [path, system] = [join(folder, "old.json"), join(folder, "small.json5")];
   copyFileSync(new URL("../../evaluation/saved/version-1.json", import.meta.url), path);
   writeFileSync(system, "{ load: { keys: 50 } }");
@@ -103,7 +103,7 @@ test("says which file it cannot read, and where it is wrong", async () => {
   expect(await refused("--seeds 3")).toBe(`error: ${say("en", "error-needs-measure", { option: "seeds" })}`);
 });
 
-test("a user's design is measured on the system of a file, once, under one name", { tags: ["slow"] }, async () => {
+test("a user's design is measured on the system of a file, once, under one name", { tags: ["long"] }, async () => {
   const [path, design] = [join(folder, "own.json"), "test/browser/fixtures/quorum-design.mjs"];
   const slow = { ...SMALL, load: { ...SMALL.load, rate: 1_000_000 } };
   writeFileSync(path, JSON.stringify(measured({}, slow)));
@@ -122,7 +122,7 @@ test("a user's design is measured on the system of a file, once, under one name"
   expect(out).toContain(`./${design}`);
 });
 
-test("a user's design that takes a millisecond for each operation carries 1,000", { tags: ["slow"] }, async () => {
+test("a user's design that takes a millisecond for each operation carries 1,000", { tags: ["long"] }, async () => {
   const [path, design] = [join(folder, "linger.json"), join(folder, "linger.mjs")];
   writeFileSync(path, JSON.stringify(measured({}, SMALL)));
   writeFileSync(
@@ -142,7 +142,7 @@ test("a user's design that takes a millisecond for each operation carries 1,000"
 
 test(
   "a figure whose run uses up its budget is not measured, until the budget is raised",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const [path, design] = [join(folder, "restless.json"), join(folder, "restless.mjs")];
     writeFileSync(path, JSON.stringify(measured({}, SMALL)));

@@ -19,25 +19,33 @@ afterAll(() => rmSync(home, { recursive: true }));
 const casesIn = (name: string): string[] =>
   readdirSync(join(home, name)).map((file) => readFileSync(join(home, name, file), "utf8"));
 
-test("the printed command repeats a hunt on more workers, and a test saves the same case", async () => {
-  const first = await answer(`hunt ${VOLATILE} --seed 1 --runs 50 --tries 15 --workers 1 --cases ${home}/one`);
-  const [, repeat] = /npx faultline (hunt .*)/.exec(first.out);
-  const again = await answer(`${repeat} --workers 3 --cases ${home}/three --json`);
-  expect([first.code, again.code, JSON.parse(again.out)]).toMatchObject([1, 1, { verdict: "found" }]);
-  await expect(hunt(VOLATILE, { tries: 15, cases: `${home}/test` })).rejects.toThrow(saying("hunt-shrunk"));
-  expect([casesIn("three"), casesIn("test")]).toEqual([casesIn("one"), casesIn("one")]);
-  expect(first.out).toMatch(/\n {2}1 run · .* · \S+one\S+json\n$/);
-  expect((await answer(/npx faultline (replay .*)/.exec(first.out)[1])).code).toBe(1);
-});
+test(
+  "the printed command repeats a hunt on more workers, and a test saves the same case",
+  { tags: ["long"] },
+  async () => {
+    const first = await answer(`hunt ${VOLATILE} --seed 1 --runs 50 --tries 15 --workers 1 --cases ${home}/one`);
+    const [, repeat] = /npx faultline (hunt .*)/.exec(first.out);
+    const again = await answer(`${repeat} --workers 3 --cases ${home}/three --json`);
+    expect([first.code, again.code, JSON.parse(again.out)]).toMatchObject([1, 1, { verdict: "found" }]);
+    await expect(hunt(VOLATILE, { tries: 15, cases: `${home}/test` })).rejects.toThrow(saying("hunt-shrunk"));
+    expect([casesIn("three"), casesIn("test")]).toEqual([casesIn("one"), casesIn("one")]);
+    expect(first.out).toMatch(/\n {2}1 run · .* · \S+one\S+json\n$/);
+    expect((await answer(/npx faultline (replay .*)/.exec(first.out)[1])).code).toBe(1);
+  },
+);
 
-test.each([VOLATILE, "./examples/quorum/wall-clock.ts"])("an unshrunk finding of %s fits 40 lines", async (design) => {
-  const command = `hunt ${design} --seed 1 --runs 200 --tries 0 --workers 1 --cases ${home}/long`;
-  const { code, out } = await answer(command);
-  expect(code).toBe(1);
-  // Two more lines announce the finding and name the page.
-  expect(out.trimEnd().split("\n").length + 2).toBeLessThanOrEqual(40);
-  expect(out).not.toContain("--known");
-});
+test.each([VOLATILE, "./examples/quorum/wall-clock.ts"])(
+  "an unshrunk finding of %s fits 40 lines",
+  { tags: ["long"] },
+  async (design) => {
+    const command = `hunt ${design} --seed 1 --runs 200 --tries 0 --workers 1 --cases ${home}/long`;
+    const { code, out } = await answer(command);
+    expect(code).toBe(1);
+    // Two more lines announce the finding and name the page.
+    expect(out.trimEnd().split("\n").length + 2).toBeLessThanOrEqual(40);
+    expect(out).not.toContain("--known");
+  },
+);
 
 test("a second case of the same seed is saved beside the first, under a name without spaces", async () => {
   for (const tries of [0, 15]) await answer(`hunt ${VOLATILE} --seed 1 --runs 50 --tries ${tries} --cases ${home}/two`);
@@ -79,8 +87,11 @@ test("a finding has a case when it is announced, and the shrunk case replaces th
   expect([replayed.code, JSON.parse(replayed.out)]).toMatchObject([1, { fingerprint }]);
 });
 
-test("a model's crashes are known by their functions, also after an edit has moved them", async () => {
-  const source = `const fail = (message) => { throw new Error(message); };
+test(
+  "a model's crashes are known by their functions, also after an edit has moved them",
+  { tags: ["long"] },
+  async () => {
+    const source = `const fail = (message) => { throw new Error(message); };
     function parse(op) { fail("cannot parse a " + op); }
     function erase() { fail("cannot parse a read"); }
     export default {
@@ -92,20 +103,21 @@ test("a model's crashes are known by their functions, also after an edit has mov
         return { ok: true, value: null };
       },
     };`;
-  mkdirSync(`${home}/edited`);
-  writeFileSync(`${home}/places.mjs`, source);
-  writeFileSync(`${home}/edited/places.mjs`, `\n\n${source.replaceAll("cannot parse", "no room for")}`);
-  const limits = "--seed 1 --runs 6 --tries 0 --workers 1 --json";
-  const first = await answer(`hunt ${home}/places.mjs ${limits} --keep-going --cases ${home}/places`);
-  const { findings } = JSON.parse(first.out) as { findings: { stack?: string[]; case: string }[] };
-  expect(findings.flatMap(({ stack }) => stack?.join(" ") ?? []).sort()).toEqual([
-    "fail erase places.mjs",
-    "fail parse places.mjs",
-  ]);
-  const known = findings.map((each) => each.case).join(" ");
-  const again = await answer(`hunt ${home}/edited/places.mjs ${limits} --known ${known} --cases ${home}/places`);
-  expect(JSON.parse(again.out)).toMatchObject({ verdict: "nothing-new" });
-});
+    mkdirSync(`${home}/edited`);
+    writeFileSync(`${home}/places.mjs`, source);
+    writeFileSync(`${home}/edited/places.mjs`, `\n\n${source.replaceAll("cannot parse", "no room for")}`);
+    const limits = "--seed 1 --runs 6 --tries 0 --workers 1 --json";
+    const first = await answer(`hunt ${home}/places.mjs ${limits} --keep-going --cases ${home}/places`);
+    const { findings } = JSON.parse(first.out) as { findings: { stack?: string[]; case: string }[] };
+    expect(findings.flatMap(({ stack }) => stack?.join(" ") ?? []).sort()).toEqual([
+      "fail erase places.mjs",
+      "fail parse places.mjs",
+    ]);
+    const known = findings.map((each) => each.case).join(" ");
+    const again = await answer(`hunt ${home}/edited/places.mjs ${limits} --known ${known} --cases ${home}/places`);
+    expect(JSON.parse(again.out)).toMatchObject({ verdict: "nothing-new" });
+  },
+);
 
 test("a design that keeps its data in a variable of its module is told which", async () => {
   const shared = "const data = new Map();";
@@ -114,14 +126,18 @@ test("a design that keeps its data in a variable of its module is told which", a
   expect([code, out]).toEqual([255, expect.stringMatching(/outside\s+its\s+nodes,\s+in\s+'data'/)]);
 });
 
-test("a hunt that finds nothing suggests the invariants that fit, in the line that switches them on", async () => {
-  const line = "invariants: [oneLeaderPerEpoch, oneEntryPerIndex],";
-  writeFileSync(`${home}/raft.ts`, readFileSync("cli/project/templates/designs/raft.ts", "utf8").replace(line, ""));
-  const command = `hunt ${home}/raft.ts --seed 1 --runs 3 --workers 1`;
-  expect((await answer(command)).out).toContain(line);
-  const { out } = await answer(`${command} --json`);
-  expect(JSON.parse(out)).toMatchObject({ suggestedInvariants: ["oneLeaderPerEpoch", "oneEntryPerIndex"] });
-});
+test(
+  "a hunt that finds nothing suggests the invariants that fit, in the line that switches them on",
+  { tags: ["long"] },
+  async () => {
+    const line = "invariants: [oneLeaderPerEpoch, oneEntryPerIndex],";
+    writeFileSync(`${home}/raft.ts`, readFileSync("cli/project/templates/designs/raft.ts", "utf8").replace(line, ""));
+    const command = `hunt ${home}/raft.ts --seed 1 --runs 3 --workers 1`;
+    expect((await answer(command)).out).toContain(line);
+    const { out } = await answer(`${command} --json`);
+    expect(JSON.parse(out)).toMatchObject({ suggestedInvariants: ["oneLeaderPerEpoch", "oneEntryPerIndex"] });
+  },
+);
 
 describe("a hunt that goes on past findings", () => {
   const HUNT = `hunt ${THREE_BUGS} --seed 1 --runs 8 --tries 2`;
@@ -134,7 +150,7 @@ describe("a hunt that goes on past findings", () => {
     all = JSON.parse(out) as typeof all;
   }, 120_000);
 
-  test("saves each of two crashes and a loss once, and the same on more workers", async () => {
+  test("saves each of two crashes and a loss once, and the same on more workers", { tags: ["long"] }, async () => {
     expect(all.findings.map(({ kind }) => kind).sort()).toEqual(["lost-write", "node-crashed", "node-crashed"]);
     expect(all.findings.some(({ runs }) => runs > 1)).toBe(true);
     const [junit, json] = [join(home, "all.xml"), join(home, "all.json")];
@@ -165,7 +181,7 @@ describe("a hunt that goes on past findings", () => {
     ]);
   });
 
-  test("finds the loss behind the known crashes, given as a shell expands a pattern", async () => {
+  test("finds the loss behind the known crashes, given as a shell expands a pattern", { tags: ["long"] }, async () => {
     const known = casesOf("node-crashed");
     const { code, out } = await answer(`${HUNT} --known ${known.join(" ")} --workers 1 --cases ${home}/new --json`);
     expect([code, JSON.parse(out)]).toMatchObject([
@@ -174,31 +190,35 @@ describe("a hunt that goes on past findings", () => {
     ]);
   });
 
-  test("passes if all findings are known, without saying that the design kept its promises", async () => {
-    const [crash] = casesOf("node-crashed");
-    const repaired = join(home, "repaired.json");
-    const shows = { finding: "node-crashed", detail: "Error: repaired" };
-    writeFileSync(repaired, JSON.stringify({ ...(JSON.parse(readFileSync(crash, "utf8")) as object), shows }));
-    const reporters = `--reporter github --reporter junit=${home}/known.xml --reporter json=${home}/known.json`;
-    const { code, out } = await answer(`${HUNT} --known ${home}/all --known ${repaired} --workers 1 ${reporters}`);
-    expect(code).toBe(0);
-    expect(out).toMatch(
-      saying("hunt-nothing-new", {
-        runs: saying("count-run", { count: 8 }),
-        known: saying("count-run", { count: /\d/ }),
-      }),
-    );
-    const finding = saying("hunt-known-detail", {
-      title: saying("story-title-node-crashed"),
-      detail: "Error: repaired",
-    });
-    expect(out).toMatch(saying("hunt-known-passes", { finding }));
-    expect(out).not.toMatch(pattern`${saying("hunt-nothing-found")}|::error`);
-    expect(out.match(new RegExp(pattern`::warning title=${saying("github-known")}`, "g"))).toHaveLength(4);
-    const junit = readFileSync(join(home, "known.xml"), "utf8");
-    expect([junit.match(/type="known"/g)?.length, junit.includes("<failure")]).toEqual([3, false]);
-    expect(readSuiteReport(JSON.parse(readFileSync(join(home, "known.json"), "utf8"))).known).toHaveLength(4);
-  });
+  test(
+    "passes if all findings are known, without saying that the design kept its promises",
+    { tags: ["long"] },
+    async () => {
+      const [crash] = casesOf("node-crashed");
+      const repaired = join(home, "repaired.json");
+      const shows = { finding: "node-crashed", detail: "Error: repaired" };
+      writeFileSync(repaired, JSON.stringify({ ...(JSON.parse(readFileSync(crash, "utf8")) as object), shows }));
+      const reporters = `--reporter github --reporter junit=${home}/known.xml --reporter json=${home}/known.json`;
+      const { code, out } = await answer(`${HUNT} --known ${home}/all --known ${repaired} --workers 1 ${reporters}`);
+      expect(code).toBe(0);
+      expect(out).toMatch(
+        saying("hunt-nothing-new", {
+          runs: saying("count-run", { count: 8 }),
+          known: saying("count-run", { count: /\d/ }),
+        }),
+      );
+      const finding = saying("hunt-known-detail", {
+        title: saying("story-title-node-crashed"),
+        detail: "Error: repaired",
+      });
+      expect(out).toMatch(saying("hunt-known-passes", { finding }));
+      expect(out).not.toMatch(pattern`${saying("hunt-nothing-found")}|::error`);
+      expect(out.match(new RegExp(pattern`::warning title=${saying("github-known")}`, "g"))).toHaveLength(4);
+      const junit = readFileSync(join(home, "known.xml"), "utf8");
+      expect([junit.match(/type="known"/g)?.length, junit.includes("<failure")]).toEqual([3, false]);
+      expect(readSuiteReport(JSON.parse(readFileSync(join(home, "known.json"), "utf8"))).known).toHaveLength(4);
+    },
+  );
 
   test("lets a test pass with known findings, and fail for the others", async () => {
     const options = { runs: 8, tries: 0, cases: `${home}/tested` };

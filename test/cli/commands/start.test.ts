@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { spawn } from "node:child_process";
 import { get } from "node:http";

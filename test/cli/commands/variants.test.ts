@@ -60,32 +60,40 @@ test("list shows the switches and settings of a user's file", async () => {
   expect((await answer(`list ${design}`)).out).toContain("+lease=5s");
 });
 
-test("a hunt saves a case of a user's variant, which fails again, and passes on the base", async () => {
-  const hunted = await faultline(`hunt ${design}+no-syncs --workers 1 --json --cases ${join(folder, "cases")}`);
-  expect(hunted.code, hunted.err).toBe(1);
-  const saved = (JSON.parse(hunted.out) as { findings: { case: string }[] }).findings[0].case;
-  expect((await faultline(`replay ${saved}`)).code).toBe(1);
-  expect((await faultline(`replay ${saved} --design ${design}`)).code).toBe(0);
-});
+test(
+  "a hunt saves a case of a user's variant, which fails again, and passes on the base",
+  { tags: ["long"] },
+  async () => {
+    const hunted = await faultline(`hunt ${design}+no-syncs --workers 1 --json --cases ${join(folder, "cases")}`);
+    expect(hunted.code, hunted.err).toBe(1);
+    const saved = (JSON.parse(hunted.out) as { findings: { case: string }[] }).findings[0].case;
+    expect((await faultline(`replay ${saved}`)).code).toBe(1);
+    expect((await faultline(`replay ${saved} --design ${design}`)).code).toBe(0);
+  },
+);
 
-test("start shows a variant below its base, with its figures, and finds the repair that it needs", async () => {
-  const [base, variant] = ["shared-disk:as-written", "shared-disk:as-written+deferred-deletion"];
-  const out = join(folder, "start");
-  const started = await faultline(`start ${variant} --without-each --seeds 1 --workers 1 --out ${out}`);
-  const report = readSuiteReport(JSON.parse(readFileSync(join(out, "report.json"), "utf8")));
-  const { rows } = showRows(buildHazardTable(report, comparedBy(report)), "main");
-  expect(rows.filter(({ version }) => version === "sketched")).toHaveLength(1);
-  const row = rows[rows.findIndex(({ topology }) => topology === base) + 1];
-  expect(row).toMatchObject({ topology: variant, base, number: 17 });
-  expect(row.figures.cells.get("highest-rate").value).toBeGreaterThan(0);
-  expect(row.cells.find(({ hazard }) => hazard === "compaction").differs).toBe(true);
-  expect(started.out).toMatch(saying("variant-differs"));
-  expect(report.neededRepairs).toMatchObject([
-    { design: variant, sets: [{ repairs: ["deferred-deletion"], variant: base }] },
-  ]);
-  const replayed = await faultline(`replay A17 --report ${join(out, "report.json")}`);
-  expect(replayed.out).toContain(variant);
-}, 120_000);
+test(
+  "start shows a variant below its base, with its figures, and finds the repair that it needs",
+  { tags: ["long"] },
+  async () => {
+    const [base, variant] = ["shared-disk:as-written", "shared-disk:as-written+deferred-deletion"];
+    const out = join(folder, "start");
+    const started = await faultline(`start ${variant} --without-each --seeds 1 --workers 1 --out ${out}`);
+    const report = readSuiteReport(JSON.parse(readFileSync(join(out, "report.json"), "utf8")));
+    const { rows } = showRows(buildHazardTable(report, comparedBy(report)), "main");
+    expect(rows.filter(({ version }) => version === "sketched")).toHaveLength(1);
+    const row = rows[rows.findIndex(({ topology }) => topology === base) + 1];
+    expect(row).toMatchObject({ topology: variant, base, number: 17 });
+    expect(row.figures.cells.get("highest-rate").value).toBeGreaterThan(0);
+    expect(row.cells.find(({ hazard }) => hazard === "compaction").differs).toBe(true);
+    expect(started.out).toMatch(saying("variant-differs"));
+    expect(report.neededRepairs).toMatchObject([
+      { design: variant, sets: [{ repairs: ["deferred-deletion"], variant: base }] },
+    ]);
+    const replayed = await faultline(`replay A17 --report ${join(out, "report.json")}`);
+    expect(replayed.out).toContain(variant);
+  },
+);
 
 test("a system file names variants, and files beside it", () => {
   const path = join(folder, "system.json5");

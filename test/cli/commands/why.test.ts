@@ -69,7 +69,7 @@ test.each([
   },
 );
 
-test("the run that faultline why offers for a loss does lose writes", { tags: ["slow"] }, async () => {
+test("the run that faultline why offers for a loss does lose writes", { tags: ["long"] }, async () => {
   const { out } = await answer(`why wal-stream:async rpo --system three-zones --report ${start}`);
   const { out: replayed } = await answer(/npx faultline (replay .*)/.exec(out)?.[1] ?? "");
   expect(replayed).toMatch(saying("harm-lost-writes-many"));

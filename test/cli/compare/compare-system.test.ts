@@ -146,7 +146,7 @@ describe("faultline compare --system", () => {
     }
   });
 
-  test("shows between which values of a field the choice changes", async () => {
+  test("shows between which values of a field the choice changes", { tags: ["long"] }, async () => {
     const text = await compare(
       systemFile("near.json5", `{ needs: { lost: 0, writeP99: "10ms" } }`),
       "node-node=0.1ms..100ms",

@@ -110,7 +110,7 @@ test("a failing plan is saved once and runs first the next time", { tags: ["slow
   expect(readdirSync(at("kept"))).toEqual(names);
 });
 
-test("cause says whether chance had a part in a failure", { tags: ["slow"] }, async () => {
+test("cause says whether chance had a part in a failure", { tags: ["long"] }, async () => {
   const words = "cause scenarios/cases/vanishing-table.json --futures 1 --workers 1";
   const { code, out } = await answer(words);
   expect(code).toBe(0);

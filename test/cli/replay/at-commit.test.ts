@@ -90,13 +90,22 @@ describe("replay --at-build", { tags: ["slow"] }, () => {
     expect(replay("failover --at-build FETCH_HEAD", clone.top).stdout).toBe("old npm replay failover\n");
   });
 
-  test("installs each project of a monorepo with its own manager, also from a folder that is newer", () => {
-    const { top, replay } = project({ "a/pnpm-lock.yaml": "", "a/version": "a", "b/yarn.lock": "", "b/version": "b" });
-    mkdirSync(join(top, "b/new"));
-    const [a, b, neither] = ["a", "b/new", "."].map((each) => replay("failover --at-build HEAD", join(top, each)));
-    expect([a?.stdout, b?.stdout]).toEqual(["a pnpm replay failover\n", "b yarn replay failover\n"]);
-    expect(neither?.stderr).toMatch(saying("error-commit-without-lock"));
-  });
+  test(
+    "installs each project of a monorepo with its own manager, also from a folder that is newer",
+    { tags: ["long"] },
+    () => {
+      const { top, replay } = project({
+        "a/pnpm-lock.yaml": "",
+        "a/version": "a",
+        "b/yarn.lock": "",
+        "b/version": "b",
+      });
+      mkdirSync(join(top, "b/new"));
+      const [a, b, neither] = ["a", "b/new", "."].map((each) => replay("failover --at-build HEAD", join(top, each)));
+      expect([a?.stdout, b?.stdout]).toEqual(["a pnpm replay failover\n", "b yarn replay failover\n"]);
+      expect(neither?.stderr).toMatch(saying("error-commit-without-lock"));
+    },
+  );
 
   test.each([
     [
@@ -108,7 +117,7 @@ describe("replay --at-build", { tags: ["slow"] }, () => {
     ["installs no Faultline", "rm -r node_modules", 254, saying("error-commit-without-faultline")],
     ["is interrupted", "kill -INT $PPID; exec sleep 60", 130, saying("replay-preparing")],
     ["is killed", "kill -KILL $PPID", null, saying("replay-preparing")],
-  ])("begins anew after an installation that %s", (_, script, status, said) => {
+  ])("begins anew after an installation that %s", { tags: ["long"] }, (_, script, status, said) => {
     const { top, replay, cached } = project({ "package-lock.json": "", "install.sh": 'eval "$SCRIPT"' });
     const first = replay("failover --at-build HEAD", top, { SCRIPT: script });
     expect([first.status, first.stdout, first.stderr]).toEqual([status, "", expect.stringMatching(said)]);

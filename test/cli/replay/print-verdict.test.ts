@@ -80,7 +80,7 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
   );
 });
 
-test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["slow"] }, async () => {
+test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["long"] }, async () => {
   const hunt = "hunt shared-disk --seed 1 --runs 2 --workers 1";
   const [, verdict] = (await answer(hunt)).out.split("\n\n");
   const untested = saying("summary-untested", { names: pattern`.*${saying("untested-lost-disk")}.*` });

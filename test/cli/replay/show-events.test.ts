@@ -62,7 +62,7 @@ describe("replay", { tags: ["slow"] }, () => {
     ["--messages --level related", "related"],
     ["--follow x --level distinct", "distinct"],
     ["--messages --all", "all"],
-  ])("%s prints the rows that its JSON has", async (options, level) => {
+  ])("%s prints the rows that its JSON has", { tags: ["long"] }, async (options, level) => {
     const { out } = await answer(`${REPLAY} ${options}`);
     const { sequence } = JSON.parse((await answer(`${REPLAY} ${options} --json`)).out) as {
       sequence: { level: string; rows: { event: number }[] };

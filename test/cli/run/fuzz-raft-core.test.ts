@@ -13,17 +13,17 @@ import { bundled, faultline } from "../support/faultline.ts";
 
 beforeAll(bundled);
 
-const slow = { tags: ["slow"] };
+const long = { tags: ["long"] };
 const { signal } = new AbortController();
 
-test("clusters of cores keep every invariant under random faults, and commit once repaired", slow, async () => {
+test("clusters of cores keep every invariant under random faults, and commit once repaired", long, async () => {
   const { commits, reads, failures } = await fuzzRaftCore(1_001, 150, signal);
   expect(failures).toEqual([]);
   expect(commits).toBeGreaterThan(1_000);
   expect(reads).toBeGreaterThan(500);
 });
 
-test("a bug of the core fails a suite, and every reporter names a command that runs its seed", slow, async () => {
+test("a bug of the core fails a suite, and every reporter names a command that runs its seed", long, async () => {
   const raftCore = await fuzzRaftCore(1, 500, signal, PLANTS.find(({ clusters }) => clusters)?.plant);
   const saved = readSuiteReport(JSON.parse(JSON.stringify({ ...reportOf([[single, [holding(1)]]]), raftCore })));
   const report = mergeReports([{ name: "only", report: saved }]);

@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
 import { readSuiteReport } from "../../../report/suite-report.ts";

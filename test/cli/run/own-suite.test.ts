@@ -41,7 +41,7 @@ test("several scenarios run together, and a failure is replayed by its file", { 
 
 test(
   "a suite file names scenarios relative to itself, with topologies and seeds for all or for one",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const suite = { seeds: 2, scenarios: ["../kills.mjs", { scenario: "hot-key", topologies: ["single"], seeds: 3 }] };
     const expected = { code: 0, entries: ["kills single 2", "hot-key single 3"] };
@@ -69,7 +69,7 @@ test("--seeds says that it does not shorten a suite's measurements", { tags: ["s
   expect(notes).toMatchObject([{ id: "run-seeds-of-measurements", params: { asked: 1 } }]);
 });
 
-test("the shards of a suite file are merged", { tags: ["slow"] }, async () => {
+test("the shards of a suite file are merged", { tags: ["long"] }, async () => {
   const suite = file("sharded.json", JSON.stringify({ seeds: 2, scenarios: ["./calm.mjs", "./kills.mjs"] }));
   const blobs = [1, 2].map((shard) => join(folder, `${shard}.blob`));
   for (const [at, blob] of blobs.entries())
@@ -80,7 +80,7 @@ test("the shards of a suite file are merged", { tags: ["slow"] }, async () => {
 
 test(
   "one of our suites runs its general scenarios on a user's design, as far as that has their operations",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const design = file("mine.mjs", `export default { operations: ["read", "write"], serve() {} };`);
     const { out, err } = await faultline(

@@ -29,7 +29,7 @@ function renewIn(cwd: string) {
 
 test(
   "one command runs a claim, records it and writes the pages, and a second one repeats no run",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   () => {
     const folder = folderWith([OUTCOMES_FILE, ...GENERATED_PAGES.map(({ path }) => path)]);
     const records = () => JSON.parse(readFileSync(join(folder, OUTCOMES_FILE), "utf8")) as RecordedClaims;

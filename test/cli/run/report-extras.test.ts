@@ -43,14 +43,14 @@ test("a failure of another build has no story, because its seed may give another
   expect(failure).toContain(COMMAND);
 });
 
-test("run shrinks its first failure and tells its story, unless it has no tries", async () => {
+test("run shrinks its first failure and tells its story, unless it has no tries", { tags: ["long"] }, async () => {
   const command = `run ${scenario} --seeds 1 --workers 1 --reporter list`;
   const [usual, unshrunk] = [await answer(command), await answer(`${command} --tries 0`)];
   expect([usual.code, unshrunk.code]).toEqual([1, 1]);
   expect([usual, unshrunk].map(({ out }) => /shrunk from \d+ to \d+/.test(out))).toEqual([true, false]);
 });
 
-test("the command beneath a shrunk story replays the shrunk run", async () => {
+test("the command beneath a shrunk story replays the shrunk run", { tags: ["long"] }, async () => {
   const { out } = await answer(`run ${scenario} --seeds 1 --workers 1 --reporter list`);
   const [, size] = /shrunk from \d+ to (\d+)/.exec(out);
   const [, file = ""] = /npx faultline replay (\S+\.json)/.exec(out) ?? [];

@@ -39,7 +39,7 @@ const at = (name: string): string => join(folder, name);
 const read = (name: string): SuiteReport => readSuiteReport(JSON.parse(readFileSync(at(name), "utf8")));
 const stable = (report: SuiteReport): string => JSON.stringify(deterministicPart(report));
 
-describe("a suite", { tags: ["slow"] }, () => {
+describe("a suite", { tags: ["long"] }, () => {
   // One topology has cases, modes and claims of each verdict.
   const topology = "shared-disk:as-written";
   const words = `run --suite ci --seeds 1 --design ${topology}`;
@@ -147,7 +147,7 @@ describe("reports", () => {
 
   test(
     "that cannot be written end the command before the first seed, and existing files stay as they are",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       writeFileSync(at("file"), "");
       const old = '{"format":"faultline-report"}';
@@ -162,7 +162,7 @@ describe("reports", () => {
     },
   );
 
-  test("are written into new folders", { tags: ["slow"] }, async () => {
+  test("are written into new folders", { tags: ["long"] }, async () => {
     const { code, out } = await answer(
       `run compaction-race --design single --seed 1 --reporter json=${at("deep/er/report.json")} ` +
         `--reporter list=${at("list.txt")} --reporter dot`,
@@ -176,7 +176,7 @@ describe("reports", () => {
     expect(readdirSync(at("deep/er"))).toEqual(["report.json"]);
   });
 
-  test.skipIf(!existsSync("/dev/full"))("fail with one line if the disk is full", { tags: ["slow"] }, async () => {
+  test.skipIf(!existsSync("/dev/full"))("fail with one line if the disk is full", { tags: ["long"] }, async () => {
     const { code, err } = await answer(
       `run compaction-race --design single --seed 1 --reporter json=/dev/full --reporter json=${at("kept.json")}`,
     );
@@ -186,20 +186,20 @@ describe("reports", () => {
     expect(statSync("/dev/full").isFile()).toBe(false);
   });
 
-  test("of a saved run whose time is up say how to continue it", { tags: ["slow"] }, async () => {
+  test("of a saved run whose time is up say how to continue it", { tags: ["long"] }, async () => {
     const file = at("timed.run");
     const { err } = await answer(`run compaction-race --design single --time 1s --workers 1 --resume ${file}`);
     expect(err).toBe(`${say("en", "console-resumable", { path: file })}\n`);
   });
 
-  test("as JSON are the only output", { tags: ["slow"] }, async () => {
+  test("as JSON are the only output", { tags: ["long"] }, async () => {
     const { out } = await answer("run compaction-race --design single --seed 1 --reporter json");
     expect(readSuiteReport(JSON.parse(out)).entries[0]?.counts.verdicts.holds).toBe(1);
   });
 });
 
 describe("a run ends", () => {
-  test("when the time is up", { tags: ["slow"] }, async () => {
+  test("when the time is up", { tags: ["long"] }, async () => {
     useSteppingClock(5);
     const words = `run compaction-race --design single --time 0.2s --workers 2 --reporter json=${at("time.json")}`;
     const { code } = await answer(words);
@@ -210,7 +210,7 @@ describe("a run ends", () => {
     expect(timings.seconds).toBeGreaterThanOrEqual(0.2);
   });
 
-  test("at the first unexpected seed with --bail, and names it", { tags: ["slow"] }, async () => {
+  test("at the first unexpected seed with --bail, and names it", { tags: ["long"] }, async () => {
     const words = `run ${join(FIXTURES, "careless.mjs")} --design shared-disk:as-written --seeds 1000 --bail --workers 1`;
     const { code, out } = await answer(`${words} --reporter list --reporter json=${at("bail.json")}`);
     expect(code).toBe(1);
@@ -223,7 +223,7 @@ describe("a run ends", () => {
     expect(entries[0]?.unexpected[0]?.fingerprint).toMatch(/^[0-9a-f]{4}( [0-9a-f]{4}){3}$/);
   });
 
-  test("at Ctrl-C, with all reports written and exit code 130", { tags: ["slow"] }, async () => {
+  test("at Ctrl-C, with all reports written and exit code 130", { tags: ["long"] }, async () => {
     const words = `run --suite ci --seeds 100000 --workers 2 --reporter list --reporter json=${at("interrupted.json")}`;
     const { code, out, err } = await faultline(words, "build");
     expect(err).toMatch(saying("console-takes-minutes"));
@@ -233,7 +233,7 @@ describe("a run ends", () => {
     expect(read("interrupted.json")).toMatchObject({ ended: "interrupted", verdict: "undecided" });
   });
 
-  test("with exit code 2 after too few seeds", { tags: ["slow"] }, async () => {
+  test("with exit code 2 after too few seeds", { tags: ["long"] }, async () => {
     const { code, out } = await answer("run compaction-race --design shared-disk:as-written --seeds 1");
     expect(code).toBe(2);
     expect(out).toMatch(saying("problem-too-few-seeds", { seeds: 1, needed: 50 }));
@@ -241,13 +241,13 @@ describe("a run ends", () => {
 });
 
 describe("a scenario file", () => {
-  test("runs on the given topology", { tags: ["slow"] }, async () => {
+  test("runs on the given topology", { tags: ["long"] }, async () => {
     const { code, out } = await answer(`run ${join(FIXTURES, "careless.mjs")} --design single --seeds 3 --workers 1`);
     expect(out).toMatch(/^careless · single · 3 seeds/);
     expect(code).toBe(0);
   });
 
-  test("is part of the replay command if its expectation is missed", { tags: ["slow"] }, async () => {
+  test("is part of the replay command if its expectation is missed", { tags: ["long"] }, async () => {
     const file = join(FIXTURES, "careless.mjs");
     const { code, out } = await answer(`run ${file} --seeds 2 --workers 1`);
     expect(code).toBe(1);
@@ -282,7 +282,7 @@ describe("a scenario file", () => {
 
   test(
     "whose plans differ in some seeds only is nondeterministic, with exit code 255",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       const { code, out } = await answer(
         `run ${join(FIXTURES, "rarely-drifting.mjs")} --seed-base 5 --seeds 2 --workers 1`,
@@ -370,7 +370,7 @@ describe("a scenario file", () => {
       expect(err).toMatch(saying("scenario-problem", { problem: saying("scenario-plan-invalid", { reason }) }));
   });
 
-  test("needs only what it is about, and is found again from another folder", { tags: ["slow"] }, async () => {
+  test("needs only what it is about, and is found again from another folder", { tags: ["long"] }, async () => {
     mkdirSync(at("own/out"), { recursive: true });
     // It imports the package although none is installed near it.
     const source = `import { SECOND } from "faultline/scenarios";

@@ -28,18 +28,22 @@ afterEach(() => vi.unstubAllEnvs());
 
 const readState = (path: string) => (JSON.parse(readFileSync(path, "utf8")) as { state: HuntState }).state;
 
-test("a server with another configuration is another system, even if no run shows that", async () => {
-  const folder = folderWith({ "design.mjs": ADAPTER, "store.cjs": storeSource(), "store.conf": "one" });
-  const run = `run calm-requests --design ${folder}/design.mjs --seeds 2 --workers 1`;
-  await faultline(`${run} --shard 1/2 --blob ${folder}/1.blob --resume ${folder}/r.run`);
-  writeFileSync(`${folder}/store.conf`, "two");
-  expect(await faultline(`${run} --shard 1/2 --resume ${folder}/r.run`)).toMatchObject({
-    code: 254,
-    err: expect.stringContaining("(files)") as string,
-  });
-  await faultline(`${run} --shard 2/2 --blob ${folder}/2.blob`);
-  expect((await faultline(`merge ${folder}/1.blob ${folder}/2.blob`)).err).toMatch(saying("merge-source-differs"));
-}, 180_000);
+test(
+  "a server with another configuration is another system, even if no run shows that",
+  { tags: ["long"] },
+  async () => {
+    const folder = folderWith({ "design.mjs": ADAPTER, "store.cjs": storeSource(), "store.conf": "one" });
+    const run = `run calm-requests --design ${folder}/design.mjs --seeds 2 --workers 1`;
+    await faultline(`${run} --shard 1/2 --blob ${folder}/1.blob --resume ${folder}/r.run`);
+    writeFileSync(`${folder}/store.conf`, "two");
+    expect(await faultline(`${run} --shard 1/2 --resume ${folder}/r.run`)).toMatchObject({
+      code: 254,
+      err: expect.stringContaining("(files)") as string,
+    });
+    await faultline(`${run} --shard 2/2 --blob ${folder}/2.blob`);
+    expect((await faultline(`merge ${folder}/1.blob ${folder}/2.blob`)).err).toMatch(saying("merge-source-differs"));
+  },
+);
 
 test("a model whose environment variable has changed is another system", async () => {
   const folder = folderWith({ "design.mjs": diskDesignSource(`process.env.STORE_SYNC !== "off"`) });
@@ -49,7 +53,7 @@ test("a model whose environment variable has changed is another system", async (
   expect(await faultline(run)).toMatchObject({ code: 254, err: expect.stringContaining("$STORE_SYNC") as string });
 }, 180_000);
 
-test("a saved run that goes differently reveals a change that no hash covers", async () => {
+test("a saved run that goes differently reveals a change that no hash covers", { tags: ["long"] }, async () => {
   const folder = folderWith({ "design.mjs": diskDesignSource(`readSetting("sync.txt") === "on"`), "sync.txt": "on" });
   const run = `run blackouts --design ${folder}/design.mjs --seeds 1 --workers 1 --resume ${folder}/r.run`;
   const hunt = `hunt ${folder}/design.mjs --seed 1 --runs 2 --tries 0 --workers 1 --cases ${folder}/cases --resume ${folder}/r.hunt`;
@@ -58,27 +62,31 @@ test("a saved run that goes differently reveals a change that no hash covers", a
   writeFileSync(`${folder}/sync.txt`, "off");
   expect((await faultline(run)).err).toMatch(saying("saved-run-differs"));
   expect((await faultline(hunt)).out).toMatch(saying("hunt-resumed-changed"));
-}, 180_000);
+});
 
-test("a finding outlives later hunts: its page and its plan stay, and it is resolved only after enough runs", async () => {
-  const folder = folderWith({ "design.mjs": diskDesignSource("false"), "other.mjs": diskDesignSource("true") });
-  const hunt = (design: string, runs: number) =>
-    faultline(`hunt ./${design} --seed 1 --runs ${runs} --tries 0 --workers 1 --resume r.hunt`);
-  const home = process.cwd();
-  vi.stubEnv("FAULTLINE_HUNT_PAGE", "on");
-  process.chdir(folder);
-  try {
-    expect((await hunt("design.mjs", 30)).code).toBe(1);
-    const [{ plan, runsNeeded }] = readState("r.hunt").findings;
-    const [kept] = readdirSync("out").filter((name) => name !== "hunt.html");
-    const page = readFileSync(`out/${kept}`, "utf8");
-    expect((await hunt("other.mjs", 1)).code).toBe(254);
-    writeFileSync("design.mjs", diskDesignSource("true"));
-    expect((await hunt("design.mjs", 1)).code).toBe(2);
-    expect((await hunt("design.mjs", 2 * runsNeeded)).code).toBe(0);
-    expect(readState("r.hunt").findings).toMatchObject([{ plan: plan as unknown, runsNeeded: 0 }]);
-    expect(readFileSync(`out/${kept}`, "utf8")).toBe(page);
-  } finally {
-    process.chdir(home);
-  }
-}, 240_000);
+test(
+  "a finding outlives later hunts: its page and its plan stay, and it is resolved only after enough runs",
+  { tags: ["long"] },
+  async () => {
+    const folder = folderWith({ "design.mjs": diskDesignSource("false"), "other.mjs": diskDesignSource("true") });
+    const hunt = (design: string, runs: number) =>
+      faultline(`hunt ./${design} --seed 1 --runs ${runs} --tries 0 --workers 1 --resume r.hunt`);
+    const home = process.cwd();
+    vi.stubEnv("FAULTLINE_HUNT_PAGE", "on");
+    process.chdir(folder);
+    try {
+      expect((await hunt("design.mjs", 30)).code).toBe(1);
+      const [{ plan, runsNeeded }] = readState("r.hunt").findings;
+      const [kept] = readdirSync("out").filter((name) => name !== "hunt.html");
+      const page = readFileSync(`out/${kept}`, "utf8");
+      expect((await hunt("other.mjs", 1)).code).toBe(254);
+      writeFileSync("design.mjs", diskDesignSource("true"));
+      expect((await hunt("design.mjs", 1)).code).toBe(2);
+      expect((await hunt("design.mjs", 2 * runsNeeded)).code).toBe(0);
+      expect(readState("r.hunt").findings).toMatchObject([{ plan: plan as unknown, runsNeeded: 0 }]);
+      expect(readFileSync(`out/${kept}`, "utf8")).toBe(page);
+    } finally {
+      process.chdir(home);
+    }
+  },
+);

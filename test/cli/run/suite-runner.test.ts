@@ -94,29 +94,33 @@ function program(name: string, changes: string): URL {
   return pathToFileURL(path);
 }
 
-test("saved cases run before all seeds, each with its own expectation and in one shard only", async () => {
-  await bundled();
-  // A saved case shows its finding whatever else changes, which a seed does not.
-  const cases = suiteCases().slice(0, 1);
-  const [kept] = cases;
-  const { report, results } = await run(request({ cases }), workerProgram);
-  expect(results.map(({ seed }) => seed)).toEqual([kept?.plan.seed, 1, 2, 3, 4, 5, 6]);
-  expect(report.verdict).toBe("as-expected");
-  expect(report.entries[0]).toMatchObject({
-    scenario: "compaction-race",
-    topology: "shared-disk:as-written",
-    case: kept?.source,
-    planned: 1,
-    agreement: "met",
-  });
-  const shards = await Promise.all(
-    [1, 2].map((index) => run(request({ cases, shard: { index, of: 2 } }), workerProgram)),
-  );
-  expect(shards.map(({ report: part }) => part.entries.map(({ counts }) => counts.seeds))).toEqual([
-    [1, 3],
-    [0, 3],
-  ]);
-});
+test(
+  "saved cases run before all seeds, each with its own expectation and in one shard only",
+  { tags: ["long"] },
+  async () => {
+    await bundled();
+    // A saved case shows its finding whatever else changes, which a seed does not.
+    const cases = suiteCases().slice(0, 1);
+    const [kept] = cases;
+    const { report, results } = await run(request({ cases }), workerProgram);
+    expect(results.map(({ seed }) => seed)).toEqual([kept?.plan.seed, 1, 2, 3, 4, 5, 6]);
+    expect(report.verdict).toBe("as-expected");
+    expect(report.entries[0]).toMatchObject({
+      scenario: "compaction-race",
+      topology: "shared-disk:as-written",
+      case: kept?.source,
+      planned: 1,
+      agreement: "met",
+    });
+    const shards = await Promise.all(
+      [1, 2].map((index) => run(request({ cases, shard: { index, of: 2 } }), workerProgram)),
+    );
+    expect(shards.map(({ report: part }) => part.entries.map(({ counts }) => counts.seeds))).toEqual([
+      [1, 3],
+      [0, 3],
+    ]);
+  },
+);
 
 test("under a time limit, an entry that has tested nothing gets its seeds first, but not for ever", async () => {
   const worker = program(

@@ -33,7 +33,7 @@ async function swept(design: string, options = "") {
 
 test(
   "a sweep holds the messages of a user's design, and names the kinds that it did not hold",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const design = chain("sound.ts");
     const { code, out, messages } = await swept(design);
@@ -52,7 +52,7 @@ test(
   },
 );
 
-test("a sweep names the actions that no run carried out", { tags: ["slow"] }, async () => {
+test("a sweep names the actions that no run carried out", { tags: ["long"] }, async () => {
   const { out, entry } = await swept("wal-stream:semi", " --seeds 1");
   expect(entry?.counts.tested?.actions).toContainEqual({ name: "promote", count: 0 });
   expect(out).toMatch(
@@ -60,7 +60,7 @@ test("a sweep names the actions that no run carried out", { tags: ["slow"] }, as
   );
 });
 
-test("a bug that a sweep finds is saved, and replays by the printed command", { tags: ["slow"] }, async () => {
+test("a bug that a sweep finds is saved, and replays by the printed command", { tags: ["long"] }, async () => {
   const design = chain(
     "early.ts",
     "if (await replicate(operation as Change))",

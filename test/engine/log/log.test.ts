@@ -72,7 +72,7 @@ describe("log", () => {
     expect(source.tornAt).toBe(100 + LOG_HEADER_BYTES);
   });
 
-  it("returns a prefix of the records if the unsynced end is torn in any way", { tags: ["slow"] }, async () => {
+  it("returns a prefix of the records if the unsynced end is torn in any way", { tags: ["long"] }, async () => {
     const damage = fc.record({
       cut: fc.double({ min: 0, max: 1, noNaN: true }),
       holes: fc.array(fc.double({ min: 0, max: 1, noNaN: true }), { maxLength: 4 }),

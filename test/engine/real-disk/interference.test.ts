@@ -215,19 +215,23 @@ async function withWriter(
 }
 
 describe.concurrent.each(INTERFERENCES)("$name", ({ act, intact, replaces }) => {
-  it("under a writer: all that was promised is there, or opening fails, and no other database is harmed", async () => {
-    const story = (before: Call[], after: Call[]): Promise<void> =>
-      withWriter(before, async (writer, other, folders) => {
-        act(folders);
-        for (const call of after) await unlessRefused(writer.call(call));
-        await unlessRefused(writer.close());
-        if (replaces === true) other.expectIn(await readClosed(folders.own));
-        if (intact !== undefined) return writer.expectIn(await readClosed(folders[intact]));
-        const found = await unlessRefused(readClosed(folders.own));
-        if (found !== undefined) writer.expectIn(found.result);
-      });
-    await fc.assert(fc.asyncProperty(history, calls, story), RUNS);
-  });
+  it(
+    "under a writer: all that was promised is there, or opening fails, and no other database is harmed",
+    { tags: ["long"] },
+    async () => {
+      const story = (before: Call[], after: Call[]): Promise<void> =>
+        withWriter(before, async (writer, other, folders) => {
+          act(folders);
+          for (const call of after) await unlessRefused(writer.call(call));
+          await unlessRefused(writer.close());
+          if (replaces === true) other.expectIn(await readClosed(folders.own));
+          if (intact !== undefined) return writer.expectIn(await readClosed(folders[intact]));
+          const found = await unlessRefused(readClosed(folders.own));
+          if (found !== undefined) writer.expectIn(found.result);
+        });
+      await fc.assert(fc.asyncProperty(history, calls, story), RUNS);
+    },
+  );
 
   it("under a reader: it serves the whole database that its path leads to, or fails", async () => {
     await withWriter([], async (writer, other, folders) => {

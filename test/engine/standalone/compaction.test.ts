@@ -48,7 +48,7 @@ it("gives up a compaction that compactRange() would repeat, and deletes its tabl
   expect(tables).toHaveLength(levels[1]?.files as number);
 });
 
-it("loses nothing in a crash at any point of such compactions", async () => {
+it("loses nothing in a crash at any point of such compactions", { tags: ["long"] }, async () => {
   const writes = (keys: string) => keys.split("").map((key) => later(put(key, 250)));
   const workload = {
     name: "compressed",

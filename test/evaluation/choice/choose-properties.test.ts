@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 /** What must hold of every choice, on random systems with random needs and random results of runs. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
@@ -18,7 +18,6 @@ import type { Topology } from "../../../topologies/definition/topology.ts";
 import { saying } from "../../support/saying.ts";
 import { measured, named, type Changes } from "../support/measured.ts";
 
-const SLOW = { tags: ["slow"] };
 const RUNS = { numRuns: 150 };
 
 const DESIGNS = [...MAIN_DESIGNS, ...["raft:leader", "sharded:lease", "shared-disk:as-written"].map(named)];
@@ -130,7 +129,7 @@ function keepsWrites({ topology: { promises, faultModel } }: Candidate): boolean
   return faultModel.within.has("wipe") && promises.some((each) => each.property === "durable" && !each.except);
 }
 
-test("the promises of every design that fits imply each stated guarantee", SLOW, () => {
+test("the promises of every design that fits imply each stated guarantee", () => {
   let checked = 0;
   fc.assert(
     fc.property(cases, (drawn) => {
@@ -150,7 +149,7 @@ test("the promises of every design that fits imply each stated guarantee", SLOW,
   expect(checked).toBeGreaterThan(RUNS.numRuns / 2);
 });
 
-test("tightening a need, or stating one, never admits a design", SLOW, () => {
+test("tightening a need, or stating one, never admits a design", () => {
   let removed = 0;
   fc.assert(
     fc.property(cases, (drawn) => {
@@ -180,7 +179,7 @@ test("tightening a need, or stating one, never admits a design", SLOW, () => {
 const phaseOf = ({ topology: { id } }: Pick<Candidate, "topology">): number =>
   [/^single/, /^wal-stream:\w+$/, /^raft|supervised/, /^sharded/].findIndex((names) => names.test(id));
 
-test("no simpler design meets all needs, and the printed reason is the flaw of one", SLOW, () => {
+test("no simpler design meets all needs, and the printed reason is the flaw of one", () => {
   let explained = 0;
   fc.assert(
     fc.property(cases, (drawn) => {
@@ -207,7 +206,7 @@ test("no simpler design meets all needs, and the printed reason is the flaw of o
   expect(explained).toBeGreaterThan(20);
 });
 
-test("a looser need that is named lets the named design fit", SLOW, () => {
+test("a looser need that is named lets the named design fit", () => {
   let found = 0;
   fc.assert(
     fc.property(cases, (drawn) => {

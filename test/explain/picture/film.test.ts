@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { describe, expect, test } from "vitest";
 import { Film } from "../../../explain/picture/film.ts";
 import type { Scene, StoreScene } from "../../../explain/picture/scene.ts";

@@ -5,7 +5,7 @@ import { expectTrueStory, told } from "./told.ts";
 
 test.each([...keptCases()])(
   "the story of %s names a cause and a remedy, and is true",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async (_, { plan, shows }) => {
     const { story } = await told(plan, shows.finding);
     expect(story).toMatchObject({ explained: true, remedy: { holds: true, cures: true } });
@@ -13,7 +13,7 @@ test.each([...keptCases()])(
   },
 );
 
-describe("the story is true", { tags: ["slow"] }, () => {
+describe("the story is true", { tags: ["long"] }, () => {
   const flaws = [...scenarios.values()].flatMap(({ name, expectations }) =>
     [...expectations].flatMap(([topology, expected]) =>
       expected.kind === "violates" ? [[name, topology, expected.withinSeeds] as const] : [],

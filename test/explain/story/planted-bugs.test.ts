@@ -4,6 +4,6 @@ import { expectTrueStory } from "./told.ts";
 
 const bugs = [...plantedDesignBugs].filter(([, { topology }]) => !topology.id.startsWith("sharded:"));
 
-test.each(bugs)("planted bug %s is caught, and its story is true", { tags: ["slow"] }, (_, { hunt, topology }) =>
+test.each(bugs)("planted bug %s is caught, and its story is true", { tags: ["long"] }, (_, { hunt, topology }) =>
   expectTrueStory(hunt.scenario, topology.id, hunt.seeds),
 );

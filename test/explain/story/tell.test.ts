@@ -24,7 +24,7 @@ const eventsBetween = ({ read, write, events }: Run, kind: string): TraceRecord[
 describe("a value that is wrong", () => {
   test(
     "came from a node that had the change in another group, so it is not said to lack it",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       const plan = withOwnTimeout(plainPlansOf("shard-chaos", "sharded:as-written")(1));
       const { story, read } = await told(plan, "lost-writes");
@@ -32,7 +32,7 @@ describe("a value that is wrong", () => {
     },
   );
 
-  test("was lost when the writer's disk was wiped, and not again when it got a copy", { tags: ["slow"] }, async () => {
+  test("was lost when the writer's disk was wiped, and not again when it got a copy", { tags: ["long"] }, async () => {
     const { story, write } = await firstTold(plansOf("hard-failover", "wal-stream:async"), {
       kind: "lost-writes",
       where: (run) => eventsBetween(run, "host-wiped").some(({ host }) => host === run.write.node),
@@ -45,7 +45,7 @@ describe("a value that is wrong", () => {
 
   test(
     "came from a replica of a shard that a partition had cut off, and every machine has a column",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       const plan = withOwnTimeout(plainPlansOf("failover", "sharded:as-written")(1));
       const { story, text, read, write } = await told(plan);
@@ -57,7 +57,7 @@ describe("a value that is wrong", () => {
 
   test(
     "came from a replica that had opened a copy of the data, but still answered from its own",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       const { story } = await firstTold(plansOf("hazard-manifest", "wal-stream:async"), {
         kind: "stale-reads",
@@ -67,12 +67,12 @@ describe("a value that is wrong", () => {
     },
   );
 
-  test("was never applied, because the next leader did not have the entry", { tags: ["slow"] }, async () => {
+  test("was never applied, because the next leader did not have the entry", { tags: ["long"] }, async () => {
     const { story } = await firstTold(plansOf("early-answers", "raft:as-written"), { kind: "lost-write" });
     expect(story.cause.kind).toBe("led-without");
   });
 
-  test("is not blamed on the lag of the node that stored the change first", { tags: ["slow"] }, async () => {
+  test("is not blamed on the lag of the node that stored the change first", { tags: ["long"] }, async () => {
     const { story } = await firstTold(plansOf("cut-transfers", "sharded:read-index+SR-33"), {
       kind: "wrong-total",
       from: 9,
@@ -81,7 +81,7 @@ describe("a value that is wrong", () => {
     expect(story.steps.filter(({ wrong }) => wrong)).toHaveLength(1);
   });
 
-  test("has half of the transfer that was given up, and an equal one is not blamed", { tags: ["slow"] }, async () => {
+  test("has half of the transfer that was given up, and an equal one is not blamed", { tags: ["long"] }, async () => {
     const { story } = await told(planOf("cut-transfers", "sharded:read-index+SR-34", 1));
     expect(story.why.kind).toBe("why-half-stored");
     const commands = listFacts(story).flatMap((fact) => (fact.kind === "event" && fact.data.entry ? fact.data : []));
@@ -90,7 +90,7 @@ describe("a value that is wrong", () => {
     expect(changeOf("shard-change")).toBe(changeOf("shard-give-up"));
   });
 
-  test("stayed with the former owner of a range", { tags: ["slow"] }, async () => {
+  test("stayed with the former owner of a range", { tags: ["long"] }, async () => {
     const plan = withOwnTimeout(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1));
     // With balanced leaders, this seed takes another course, and its loss has another explanation.
     const settings = { ...plan.cluster.settings, balanceLeaders: false };
@@ -113,7 +113,7 @@ test("a design that stores its data in a form of its own is not said to have sto
 });
 
 describe("replicas that differ", () => {
-  test("are told by the key, both values, and the change that one of them never got", { tags: ["slow"] }, async () => {
+  test("are told by the key, both values, and the change that one of them never got", { tags: ["long"] }, async () => {
     const { story, text } = await firstTold(plainPlansOf("failover", "wal-stream:async:as-written"), {
       kind: "divergence",
       where: ({ report }) => report.operations.some(({ error }) => error === "send-failed"),
@@ -130,7 +130,7 @@ describe("replicas that differ", () => {
 describe("a broken invariant", () => {
   test(
     "that names nothing is told by the states of all nodes, and a user's events appear as they are",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       const check: StepWatch["check"] = (nodes) =>
         [...nodes.values()].some(({ fields }) => Number(fields["commit"]) >= 3) ? { kind: "three" } : undefined;
@@ -151,7 +151,7 @@ describe("a broken invariant", () => {
     },
   );
 
-  test("whose cause the run does not show says so", { tags: ["slow"] }, async () => {
+  test("whose cause the run does not show says so", { tags: ["long"] }, async () => {
     const leftovers = () => [{ kind: "leftover-copy", host: "node-2", path: "/old" }];
     const drawn = planOf("cut-handover", raftReadIndex.id, 1);
     const plan = { ...drawn, healing: { ...drawn.healing, rest: true } };
@@ -160,7 +160,7 @@ describe("a broken invariant", () => {
   });
 });
 
-test("a vanished table is that of the client's own read, and was deleted before it", { tags: ["slow"] }, async () => {
+test("a vanished table is that of the client's own read, and was deleted before it", { tags: ["long"] }, async () => {
   const { story, trace, report } = await firstTold(plansOf("compaction-race", "shared-disk:as-written"), {
     kind: "table-vanished",
   });
@@ -170,7 +170,7 @@ test("a vanished table is that of the client's own read, and was deleted before 
   expect(trace.causalPast(failed.event)).toContain(records.find(({ data }) => data.kind === "file-unlinked").event);
 });
 
-test("the check of stories notices a wrong value and a missing column", { tags: ["slow"] }, async () => {
+test("the check of stories notices a wrong value and a missing column", { tags: ["long"] }, async () => {
   const { story, ...run } = await told(keptCases().get("scenarios/cases/missed-entry.json").plan);
   const steps = story.steps.map((step) => ({ ...step, fact: { ...step.fact, value: "other-1" } }));
   expect(await untruths({ ...story, steps }, run)).toContainEqual(expect.stringContaining('"other-1"'));
@@ -179,7 +179,7 @@ test("the check of stories notices a wrong value and a missing column", { tags: 
   );
 });
 
-test("the check of stories notices a change that another node has shown early", { tags: ["slow"] }, async () => {
+test("the check of stories notices a change that another node has shown early", { tags: ["long"] }, async () => {
   const { run } = CONCLUSIONS.find(({ id }) => id === "full-sync") as (typeof CONCLUSIONS)[number];
   const { story, ...traced } = await told(planOf(run.scenario, run.topology, run.seed));
   expect(story).toMatchObject({ cause: { isShownEarly: true }, why: { kind: "missed" } });
@@ -188,7 +188,7 @@ test("the check of stories notices a change that another node has shown early", 
   expect(untrueOutcome({ ...story, why }, traced)).toEqual(["nothing was shown early"]);
 });
 
-describe("a story", { tags: ["slow"] }, () => {
+describe("a story", { tags: ["long"] }, () => {
   test("does not say that a node answered, if nobody read", async () => {
     const { story, text } = await told(keptCases().get("scenarios/cases/missed-entry.json").plan);
     expect(text).not.toMatch(/answered|the read/i);

@@ -24,7 +24,7 @@ async function compared(plan: Plan, topology: string) {
   return compareRuns(await actsOf(plan), await actsOf({ ...plan, topology }), violation, steps);
 }
 
-describe("in two modes", { tags: ["slow"] }, () => {
+describe("in two modes", { tags: ["long"] }, () => {
   test("an early acknowledgement is the first difference", async () => {
     const { plan } = await firstRun(plansOf("hazard-partition", "raft:as-written"), { from: 2 });
     const { first } = await compared(plan, "raft:read-index");

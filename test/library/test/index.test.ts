@@ -31,7 +31,7 @@ describe("assertHolds", () => {
     await expect(assertHolds(scenario, { topology: { ...single }, seeds: 3 })).resolves.toBeUndefined();
   });
 
-  test("shrinks a failure, tells its story, and names a command that replays it", { tags: ["slow"] }, async () => {
+  test("shrinks a failure, tells its story, and names a command that replays it", { tags: ["long"] }, async () => {
     const cases = join(folder, "named");
     const message = await messageOf(assertHolds("register", { topology: "raft:as-written", cases, tries: 60 }));
     const [, from, to] = /shrunk from (\d+) operations and faults to (\d+)/.exec(message);
@@ -122,7 +122,7 @@ describe("runPlan", () => {
 
   test(
     "tells the story of the first and the last failing plan, and runs all between them once",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async () => {
       let clients = 0;
       const counting: Topology = { ...forgetful, connect: (...given) => (clients++, forgetful.connect(...given)) };

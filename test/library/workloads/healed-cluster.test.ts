@@ -12,7 +12,7 @@ test("a short hunt finds a lock whose release never has an effect, although its 
   expect(await hunt(ignoring(lockDesign(LEASE), "release", () => true))).toBe("release-ignored");
 });
 
-test("a short hunt finds a log that stops for ever at a lost record", async () => {
+test("a short hunt finds a log that stops for ever at a lost record", { tags: ["long"] }, async () => {
   expect(await hunt(logDesign("stops-at-hole"))).toBe("no-recovery");
 });
 

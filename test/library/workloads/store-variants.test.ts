@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { describe, expect, test } from "vitest";
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, MINUTE, SECOND, type Duration } from "../../../host/time.ts";

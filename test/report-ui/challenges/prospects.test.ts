@@ -24,7 +24,7 @@ describe.each(knownModes)("on %s", (mode) => {
   const solved = CHALLENGES.filter((id) => solutionOf(id, mode) !== undefined);
   test.for(solved)(
     "the hint's steps win %s, in haste or slowly, and only with the last",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async (id) => {
       const { steps = [], needsPause } = solutionOf(id, mode) ?? {};
       // The steps between the two reads of a replica must fit into the time for which the mount caches.
@@ -38,7 +38,7 @@ describe.each(knownModes)("on %s", (mode) => {
   );
 
   const guarded = CHALLENGES.filter((id) => guardOf(id, mode) !== undefined);
-  test.for(guarded)("random acts do not win %s, which the page calls guarded", { tags: ["slow"] }, async (id) => {
+  test.for(guarded)("random acts do not win %s, which the page calls guarded", { tags: ["long"] }, async (id) => {
     const choices = fc.noShrink(fc.infiniteStream(fc.noBias(fc.nat())));
     const property = fc.asyncProperty(fc.integer({ min: 2, max: 5 }), choices, async (nodes, stream) => {
       const acts = randomActs(mode, nodes, (limit) => Number(stream.next().value) % limit);

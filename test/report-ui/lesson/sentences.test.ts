@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { beforeAll, describe, expect, test } from "vitest";
 import type { FoundRuns } from "../../../report-ui/lesson/hunt.ts";
 import { parseLessons } from "../../../report-ui/lesson/lesson.ts";

@@ -177,18 +177,18 @@ function isTrueOn(design: string, acts: number): fc.IAsyncProperty<[Play]> {
 const SETTINGS = { endOnFailure: true, unbiased: true };
 
 describe("after random acts, each frame shows the true state of the run, also if it was recorded in parts", () => {
-  test.each(Object.values(MODES).map(([first]) => first))("on %s", { tags: ["slow"] }, async (design) => {
+  test.each(Object.values(MODES).map(([first]) => first))("on %s", { tags: ["long"] }, async (design) => {
     await fc.assert(isTrueOn(design, 10), { ...SETTINGS, numRuns: 1 });
   });
 
-  test.each(Object.values(MODES).flat())("at length on %s", { tags: ["slow"] }, async (design) => {
+  test.each(Object.values(MODES).flat())("at length on %s", { tags: ["long"] }, async (design) => {
     await fc.assert(isTrueOn(design, 30), { ...SETTINGS, numRuns: plansToTry(1, 1) });
   });
 });
 
 test(
   "a leader that is cut off with a write in its log is drawn truly, until the entry has been replaced",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const deeds: Deed[] = [
       { kind: "write", key: "x" },

@@ -26,7 +26,7 @@ import { pattern, saying } from "../../support/saying.ts";
 import { liesOfStory } from "./story-lies.ts";
 import { findFact } from "../../explain/story/find-fact.ts";
 
-const SLOW = { tags: ["slow"] };
+const LONG = { tags: ["long"] };
 
 /** Records a run and its story as the page does. */
 async function filmed(plan: Plan, topic?: string) {
@@ -48,11 +48,11 @@ const isUneventful = ({ hazard, result }: HazardCell): boolean => hazard === "la
 const uneventful = cells.filter(([, , cell]) => isUneventful(cell));
 const eventful = cells.filter(([, , cell]) => !isUneventful(cell));
 
-test.each(uneventful)("%s under %s: no story claims that the data was in danger", SLOW, async (_, __, cell) => {
+test.each(uneventful)("%s under %s: no story claims that the data was in danger", LONG, async (_, __, cell) => {
   expect((await filmed(planOfCell(cell))).story).toBeUndefined();
 });
 
-test.each(eventful)("%s under %s: the cell, its story and its pictures agree", SLOW, async (topology, _, cell) => {
+test.each(eventful)("%s under %s: the cell, its story and its pictures agree", LONG, async (topology, _, cell) => {
   const { run, story, plan, healedAt } = await filmed(planOfCell(cell), cell.topic);
   const { harm } = cell;
   expect(showsHazard(story, run.records, cell.hazard)).toBe(true);
@@ -119,7 +119,7 @@ test.each(eventful)("%s under %s: the cell, its story and its pictures agree", S
 
 test(
   "a lost write opens at the takeover, and with the remedy it is never acknowledged by one node alone",
-  SLOW,
+  LONG,
   async () => {
     const { plan } = await firstRun(plansOf("primary-partition", "wal-stream:async"), { kind: "lost-writes" });
     const { run, story } = await filmed(plan, "lost-writes");
@@ -141,7 +141,7 @@ test(
   },
 );
 
-test("the step of a compaction shows the tables that it merges", SLOW, async () => {
+test("the step of a compaction shows the tables that it merges", LONG, async () => {
   const { plan } = await firstRun(plansOf("hazard-compaction", "shared-disk:as-written"), { kind: "failed-reads" });
   const { run, story } = await filmed(plan, "failed-reads");
   const step = story.steps.find(({ record }) => run.records[record]?.data.kind === "compaction-started");
@@ -154,7 +154,7 @@ test("the step of a compaction shows the tables that it merges", SLOW, async () 
 
 test(
   "a read of a deleted file opens at the deletion, and its remedy shows a lease that keeps a file",
-  SLOW,
+  LONG,
   async () => {
     const { plan } = await firstRun(plansOf("hazard-compaction", "shared-disk:as-written"), { kind: "failed-reads" });
     const { run, story } = await filmed(plan, "failed-reads");
@@ -193,7 +193,7 @@ test(
   },
 );
 
-test("a picture that misses the cut links is noticed", SLOW, async () => {
+test("a picture that misses the cut links is noticed", LONG, async () => {
   const { run, story, healedAt } = await filmed(planOf("primary-partition", "raft:read-index", 1));
   const uncut = { ...run, insides: { ...run.insides, cuts: [] } };
   expect([...liesOfStory(uncut, story, healedAt)]).toContainEqual(expect.stringContaining("is drawn wrongly"));

@@ -24,7 +24,7 @@ class StoresLateParts extends ShardMachine {
 
 test(
   "a late part of a move that overwrites newer values shows only with resent requests",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async () => {
     const flawed = planted("late-parts", { parts: { ShardMachine: StoresLateParts } });
     for (let seed = 1; seed <= 10; seed++) {

@@ -145,7 +145,7 @@ describe("a new kind of fault", () => {
     expect(Math.max(...added)).toBeGreaterThan(0);
   });
 
-  test("must occur in a plan of some suite", { tags: ["slow"] }, () => {
+  test("must occur in a plan of some suite", { tags: ["long"] }, () => {
     // No suite draws "lost-locks". Only the random plans of test/topologies/faults.test.ts do.
     // The designs of suites have no builds to change, and get no signals.
     const missing = new Set<string>(

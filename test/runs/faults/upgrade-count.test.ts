@@ -49,7 +49,7 @@ test("neither the old build's cleanup counts, nor a file that the new build repl
   expect(builds).toEqual({ upgrades: 1, rollbacks: 1, upgradesWithCleanup: 0, rollbacksAfterCleanup: 0 });
 });
 
-test("a hunt that passes returns its upgrades, and assertHolds prints them", async () => {
+test("a hunt that passes returns its upgrades, and assertHolds prints them", { tags: ["long"] }, async () => {
   const design = designOf(replacing, replacing);
   const { builds } = await hunt(design, { seed: 2, runs: 2 });
   expect(builds).toEqual({ upgrades: 1, rollbacks: 1, upgradesWithCleanup: 1, rollbacksAfterCleanup: 1 });

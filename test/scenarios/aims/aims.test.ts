@@ -64,11 +64,11 @@ async function expectArrivals(scenario: Scenario, { topology, isReached }: Aim):
   expect(arrivals, `of ${SEEDS} seeds`).toBe(NEEDED);
 }
 
-test.each(DIRECTED_AIMS)("$scenario on $topology arrives: $state", { tags: ["slow"] }, (aim) =>
+test.each(DIRECTED_AIMS)("$scenario on $topology arrives: $state", { tags: ["long"] }, (aim) =>
   expectArrivals(scenarios.get(aim.scenario), aim),
 );
 
-test.each(SCHEDULED_AIMS)("$schedule.name in $scenario on $topology arrives: $state", { tags: ["slow"] }, (aim) => {
+test.each(SCHEDULED_AIMS)("$schedule.name in $scenario on $topology arrives: $state", { tags: ["long"] }, (aim) => {
   const plain = plainScenarios.find(({ name }) => name === aim.scenario);
   const stage = SCHEDULED.get(aim.scenario);
   expect(stage.schedules).toContain(aim.schedule);

@@ -234,12 +234,16 @@ test("an action is interrupted at its disk calls, and fails only if it rewrites 
 const remove: AdapterMethod<"delete"> = async ({ key }, { http }) =>
   (await http("DELETE", `/${key}`)).status === 200 ? { ok: true } : undefined;
 
-test("a compaction of an empty store is tried, although the adapter check has left keys behind", async () => {
-  const [correct, flawed] = ["", "empty"].map((flaw) => createStore(flaw, { delete: remove }));
-  const survey = await surveyDesign(correct, thisThread);
-  expect(await findFirstViolation(correct, survey, "check-large-values")).toBeUndefined();
-  expect(await findFirstViolation(flawed, survey, "check-large-values")).toBeDefined();
-});
+test(
+  "a compaction of an empty store is tried, although the adapter check has left keys behind",
+  { tags: ["long"] },
+  async () => {
+    const [correct, flawed] = ["", "empty"].map((flaw) => createStore(flaw, { delete: remove }));
+    const survey = await surveyDesign(correct, thisThread);
+    expect(await findFirstViolation(correct, survey, "check-large-values")).toBeUndefined();
+    expect(await findFirstViolation(flawed, survey, "check-large-values")).toBeDefined();
+  },
+);
 
 test("the end of a run reads no key of the adapter check, whose deletion may have failed", async () => {
   const design = createStore("", { delete: remove });
@@ -250,10 +254,14 @@ test("the end of a run reads no key of the adapter check, whose deletion may hav
   expect(keysOfSteps(clients).get("register")).not.toContain(key);
 });
 
-test("a compaction that truncates its only file fails an item, although it renames and removes nothing else", async () => {
-  const design = createStore("compaction in place");
-  expect(await findFirstViolation(design, await surveyDesign(design, thisThread), "check-compaction")).toBeDefined();
-});
+test(
+  "a compaction that truncates its only file fails an item, although it renames and removes nothing else",
+  { tags: ["long"] },
+  async () => {
+    const design = createStore("compaction in place");
+    expect(await findFirstViolation(design, await surveyDesign(design, thisThread), "check-compaction")).toBeDefined();
+  },
+);
 
 async function findFirstViolation(design: Topology, survey: DesignSurvey, wanted: string) {
   for (const item of listChecklist(design, survey, 1).filter(({ kind }) => kind === wanted))

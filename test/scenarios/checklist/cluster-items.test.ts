@@ -82,7 +82,7 @@ function createPair(copiesAll: boolean, options: Partial<ServerOptions> = {}) {
 let pairSurvey: Promise<DesignSurvey> | undefined;
 const surveyPair = () => (pairSurvey ??= surveyDesign(createPair(true), thisThread));
 
-test("a switchover that works only once meets a replica that has missed writes", async () => {
+test("a switchover that works only once meets a replica that has missed writes", { tags: ["long"] }, async () => {
   const survey = await surveyPair();
   const runFirstItems = async (design: Topology, kinds: readonly string[]) => {
     const items = listChecklist(design, survey, 1);

@@ -32,7 +32,7 @@ test.each([
   ["hazard-crash", "wal-stream:semi:as-written", "lost-writes"],
   ["hazard-partition", "raft:as-written", "stale-reads"],
   ["hazard-partition", "sharded:as-written", "stale-reads"],
-])("%s on %s shows %s in half of the seeds or more", { tags: ["slow"] }, async (name, topology, expected) => {
+])("%s on %s shows %s in half of the seeds or more", { tags: ["long"] }, async (name, topology, expected) => {
   await expectInHalf(name, topology, ({ data }) => data.harms.some(({ harm }) => harm === expected));
 });
 
@@ -43,7 +43,7 @@ test.each([
   ["hazard-crash", "wal-stream:semi:supervised"],
 ])(
   "in %s on %s, a promoted replica acknowledges writes in half of the seeds or more",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async (name, topology) => {
     await expectInHalf(name, topology, ({ operations }) => {
       const acknowledged = operations.filter(({ readOnly, outcome }) => !readOnly && outcome === "ok");
@@ -58,7 +58,7 @@ test.each(["hazard-partition", "hazard-crash"])("%s strikes a primary that does 
   expect(faults.filter(({ beyond, strike }) => beyond && strike?.primary === true)).not.toEqual([]);
 });
 
-test("the runs of lag replace no table, unlike those of the compaction race", { tags: ["slow"] }, async () => {
+test("the runs of lag replace no table, unlike those of the compaction race", { tags: ["long"] }, async () => {
   const replacesTables = async (name: string): Promise<boolean> => {
     const trace = new RetainedTrace();
     const plan = drawPlan(scenarios.get(name) as Scenario, "shared-disk:as-written", FIRST_SEED);

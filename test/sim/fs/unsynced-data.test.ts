@@ -33,48 +33,52 @@ function same(a: Uint8Array, b: Uint8Array | undefined): boolean {
 }
 
 describe("the unsynced data of a file", () => {
-  it("gives the durable content with all changes applied, for logs of any length, and is made durable in order", () => {
-    fc.assert(
-      fc.property(fc.array(step, { minLength: 1, maxLength: 150, size: "max" }), (steps) => {
-        const bytes = new FileBytes();
-        const data = new UnsyncedData(bytes);
-        let live: Uint8Array = new Uint8Array(0);
-        const images: Uint8Array[] = [live];
-        let fill = 0;
-        for (const { do: what, at, length } of steps) {
-          if (what === "write") {
-            const slab = new Slab(length + 3);
-            slab.bytes.fill(++fill);
-            live = extended(live, at + length).fill(fill, at, at + length);
-            data.append({ position: at, length, slab, start: 3, sizeAfter: live.length, direct: false });
-            images.push(live);
-          } else if (what === "truncate") {
-            live = extended(live, at).slice(0, at);
-            data.append({
-              position: at,
-              length: TRUNCATION,
-              slab: undefined,
-              start: 0,
-              sizeAfter: at,
-              direct: false,
-            });
-            images.push(live);
-          } else if (what === "settle") {
-            const position = Math.min(data.end, data.base + at);
-            data.settle(position);
-            const durable = new Uint8Array(data.durableSize);
-            expect(bytes.read(durable, 0, MAX_SIZE * 2, 0)).toBe(durable.length);
-            expect(same(durable, images[position])).toBe(true);
-          } else if (at < live.length) {
-            const count = Math.min(length, live.length - at);
-            const buffer = new Uint8Array(count + 2).fill(0xee);
-            data.read(buffer, 1, count, at);
-            expect(same(buffer.subarray(1, count + 1), live.subarray(at, at + count))).toBe(true);
-            expect([buffer[0], buffer[count + 1]]).toEqual([0xee, 0xee]);
+  it(
+    "gives the durable content with all changes applied, for logs of any length, and is made durable in order",
+    { tags: ["long"] },
+    () => {
+      fc.assert(
+        fc.property(fc.array(step, { minLength: 1, maxLength: 150, size: "max" }), (steps) => {
+          const bytes = new FileBytes();
+          const data = new UnsyncedData(bytes);
+          let live: Uint8Array = new Uint8Array(0);
+          const images: Uint8Array[] = [live];
+          let fill = 0;
+          for (const { do: what, at, length } of steps) {
+            if (what === "write") {
+              const slab = new Slab(length + 3);
+              slab.bytes.fill(++fill);
+              live = extended(live, at + length).fill(fill, at, at + length);
+              data.append({ position: at, length, slab, start: 3, sizeAfter: live.length, direct: false });
+              images.push(live);
+            } else if (what === "truncate") {
+              live = extended(live, at).slice(0, at);
+              data.append({
+                position: at,
+                length: TRUNCATION,
+                slab: undefined,
+                start: 0,
+                sizeAfter: at,
+                direct: false,
+              });
+              images.push(live);
+            } else if (what === "settle") {
+              const position = Math.min(data.end, data.base + at);
+              data.settle(position);
+              const durable = new Uint8Array(data.durableSize);
+              expect(bytes.read(durable, 0, MAX_SIZE * 2, 0)).toBe(durable.length);
+              expect(same(durable, images[position])).toBe(true);
+            } else if (at < live.length) {
+              const count = Math.min(length, live.length - at);
+              const buffer = new Uint8Array(count + 2).fill(0xee);
+              data.read(buffer, 1, count, at);
+              expect(same(buffer.subarray(1, count + 1), live.subarray(at, at + count))).toBe(true);
+              expect([buffer[0], buffer[count + 1]]).toEqual([0xee, 0xee]);
+            }
           }
-        }
-      }),
-      { numRuns: 300 },
-    );
-  });
+        }),
+        { numRuns: 300 },
+      );
+    },
+  );
 });

@@ -116,7 +116,7 @@ test.each([
   { limit: "the link", file: { roundTrip: { "node-node": "20ms" } } },
 ])(
   "the calculated time of a restore is that of a download, if $limit limits it",
-  { tags: ["slow"] },
+  { tags: ["long"] },
   async ({ file }) => {
     const [tables, { tableBytes }] = [96, DEFAULT_OPTIONS];
     const { system } = readSystem({ ...file, load: { keys: (tables * tableBytes) / 1024, bytes: 1024 } });

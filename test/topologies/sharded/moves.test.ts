@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { shardBugs } from "../../../scenarios/bugs/shard-bugs.ts";

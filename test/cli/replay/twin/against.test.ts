@@ -8,7 +8,7 @@ import { pattern, saying } from "../../../support/saying.ts";
 import { scratchRepository } from "../../support/scratch-repository.ts";
 
 const ROOT = join(import.meta.dirname, "../../../..");
-const SLOW = { tags: ["slow"] };
+const LONG = { tags: ["long"] };
 
 /** The design of `faultline init`, which takes from another file whether it syncs. */
 const DESIGN = `import { sync } from "../shared/options.mjs";\n${stripTypes(readFileSync(join(ROOT, "cli/project/templates/designs/chain.ts"), "utf8")).replace("{ sync: true }", "{ sync }")}`;
@@ -35,7 +35,7 @@ function syncs(sync: boolean): Record<string, string> {
 
 test(
   "an edit that drops a sync is shown beside the last commit, despite harmless edits, and nothing is touched",
-  SLOW,
+  LONG,
   () => {
     const { top, git, write, replay, faultline, first } = project();
     const harmless = 'host.trace({ kind: "began" }); await host.clock.sleep(300_000); await lock.run(';
@@ -66,7 +66,7 @@ test(
   },
 );
 
-test("the first bad commit is found in a merged branch, and one that does not load is named", SLOW, () => {
+test("the first bad commit is found in a merged branch, and one that does not load is named", LONG, () => {
   const { git, commit, against, first } = project();
   git("checkout", "--quiet", "-b", "topic/speed");
   const good = commit("Explain the design", { "README.md": "A chain.\n" });
@@ -86,7 +86,7 @@ test("the first bad commit is found in a merged branch, and one that does not lo
 
 test(
   "if the named commit fails too, the search goes back, even if the design is newer than the repository",
-  SLOW,
+  LONG,
   () => {
     const { git, commit, against } = project();
     git("rm", "--quiet", "store/design.mjs");
@@ -102,7 +102,7 @@ test(
   },
 );
 
-test("a twin that has always failed is no explanation, least of all with other packages than its own", SLOW, () => {
+test("a twin that has always failed is no explanation, least of all with other packages than its own", LONG, () => {
   const { git, commit, write, replay } = project();
   git("checkout", "--quiet", "--orphan", "only");
   commit("Skip the sync", { ...syncs(false), "package-lock.json": "{}\n" });
@@ -113,7 +113,7 @@ test("a twin that has always failed is no explanation, least of all with other p
   expect(stdout).toContain("package-lock.json 已有改动");
 });
 
-test("a run that cannot be judged is compared at the crash of its client", SLOW, () => {
+test("a run that cannot be judged is compared at the crash of its client", LONG, () => {
   const { write, against } = project();
   write("store/design.mjs", DESIGN.replace(/route: .*/, 'route: () => { throw new Error("no route"); },'));
   expect(against("HEAD")).toMatchObject({
@@ -122,7 +122,7 @@ test("a run that cannot be judged is compared at the crash of its client", SLOW,
   });
 });
 
-test("a design's file is a twin, unless one of its nodes has the name of a client", SLOW, () => {
+test("a design's file is a twin, unless one of its nodes has the name of a client", LONG, () => {
   const { write, against } = project();
   write("store/fixed.mjs", DESIGN.replace("{ sync });", "{ sync: true });"));
   write(
@@ -134,7 +134,7 @@ test("a design's file is a twin, unless one of its nodes has the name of a clien
   expect(against("./named.mjs")).toMatchObject({ result: "unfit", difference: null });
 });
 
-test("a word that names no twin is refused before anything runs", SLOW, () => {
+test("a word that names no twin is refused before anything runs", LONG, () => {
   const { replay } = project();
   const [unknown, missing] = [replay("HEAD~9"), replay("./none.mjs")];
   expect([unknown.status, unknown.stdout, missing.status, missing.stdout]).toEqual([254, "", 254, ""]);
@@ -145,7 +145,7 @@ test("a word that names no twin is refused before anything runs", SLOW, () => {
 
 test(
   "a design loads with a workspace's package, its dependency and a submodule, or the submodule is named",
-  SLOW,
+  LONG,
   () => {
     const [{ top, git, write, commit, against }, library] = [project(), scratchRepository()];
     library.commit("Add the options", syncs(true));
@@ -170,13 +170,13 @@ test(
   },
 );
 
-test("a branch with the short name of a design stays a branch", SLOW, () => {
+test("a branch with the short name of a design stays a branch", LONG, () => {
   const { git, against, first } = project();
   git("branch", "raft");
   expect(against("raft")).toMatchObject({ kind: "commit", commit: first });
 });
 
-test("a branch with the name of a mode is pointed out, with a way to name it", SLOW, () => {
+test("a branch with the name of a mode is pointed out, with a way to name it", LONG, () => {
   const { git, replay, against, first } = project();
   git("branch", "single");
   expect(replay("single").stdout).toMatch(saying("twin-mode-not-commit", { twin: "single" }));

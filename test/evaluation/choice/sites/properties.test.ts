@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 /** What must hold of the advice for random sites and needs. */
 import fc from "fast-check";
 import { expect, test } from "vitest";

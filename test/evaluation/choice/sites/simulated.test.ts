@@ -1,4 +1,4 @@
-// @module-tag slow
+// @module-tag long
 /** The formula and the simulation must give the same answer. */
 import { expect, test } from "vitest";
 import { listConfirmingSeries, type SiteAdvice } from "../../../../evaluation/choice/sites/advise.ts";

@@ -43,10 +43,10 @@ describe("published bugs of storage engines", () => {
   }
 
   const all = [...plantedBugs.values()];
-  const slow = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
+  const long = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
   const title = "$id is found, and its case reproduces it: $title";
-  it.each(all.filter(({ id }) => !slow.has(id)))(title, expectFound);
-  it.each(all.filter(({ id }) => slow.has(id)))(title, { tags: ["slow"] }, expectFound);
+  it.each(all.filter(({ id }) => !long.has(id)))(title, expectFound);
+  it.each(all.filter(({ id }) => long.has(id)))(title, { tags: ["long"] }, expectFound);
 
   const printed = async (id: string): Promise<string> => {
     const { failure } = await hunt(plantedBugs.get(id) as PlantedBug, new NodeDrain());
@@ -68,7 +68,7 @@ describe("published bugs of storage engines", () => {
     expect(await printed("ST-22")).toMatch(pattern`${saying("crash-problem-read")}: ${wrong}; ${step}`);
   });
 
-  it("names what a power loss found unsynced, also one after the recovery", { tags: ["slow"] }, async () => {
+  it("names what a power loss found unsynced, also one after the recovery", { tags: ["long"] }, async () => {
     expect(await printed("ST-3")).toContain("lost: the name MANIFEST-000002");
     expect(await printed("ST-4")).toMatch(saying("crash-unsynced-later", { changes: /.*CURRENT: 0 of 16 bytes/ }));
   });
@@ -89,7 +89,7 @@ describe("published bugs of storage engines", () => {
 
   it.each([...hunts.values()])(
     "finds nothing in the engine without the bug: $kind of $workload",
-    { tags: ["slow"] },
+    { tags: ["long"] },
     async (each) => {
       const healthy = { plant: { parts: defaultEngineParts }, hunts: [each] };
       const { failure, tried } = await hunt(healthy, new NodeDrain(), enough);
