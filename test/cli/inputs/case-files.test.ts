@@ -97,7 +97,7 @@ test(
   },
 );
 
-test("a failing plan is saved once and runs first the next time", { tags: ["slow"] }, async () => {
+test("a failing plan is saved once and runs first the next time", { tags: ["long"] }, async () => {
   // The scenario does not list this design, so it is expected to hold. It does not.
   const words = "run compaction-race --design wal-stream:full:as-written --seed 1 --workers 1";
   const first = await answer(`${words} --cases ${at("kept")}`);

@@ -33,7 +33,7 @@ async function entriesOf(words: string): Promise<{ code: number; out: string; en
 }
 
 test("several scenarios run together, and a failure is replayed by its file", { tags: ["slow"] }, async () => {
-  const { code, out, entries } = await entriesOf(`${kills} ${calm} --design raft:as-written --seeds 2`);
+  const { code, out, entries } = await entriesOf(`${kills} ${calm} --design raft:as-written --seeds 2 --tries 0`);
   expect(entries).toEqual(["kills raft:as-written 2", "calm raft:as-written 2"]);
   expect(code).toBe(1);
   expect(out).toContain(`npx faultline replay ${kills} --design raft:as-written`);

@@ -16,10 +16,13 @@ import { listFacts, planOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
 
 /** Returns the first of some seeds whose story has this reason. `told` checks every story on the way against its run. */
-function protectedBy(why: object, scenario: string, topology: string) {
+function protectedBy(why: object, scenario: string, topology: string, from?: number) {
   const tellSeed = (seed: number) => told(withOwnTimeout(planOf(scenario, topology, seed)), null);
-  return findSeed(tellSeed, ({ story }) =>
-    (expect.objectContaining(why) as { asymmetricMatch(other: unknown): boolean }).asymmetricMatch(story?.why),
+  return findSeed(
+    tellSeed,
+    ({ story }) =>
+      (expect.objectContaining(why) as { asymmetricMatch(other: unknown): boolean }).asymmetricMatch(story?.why),
+    from,
   );
 }
 
@@ -43,11 +46,11 @@ test(
 );
 
 test.each([
-  [{ kind: "kept", how: "replayed" }, "hazard-crash", "single", "key-replayed"],
-  [{ kind: "kept", how: "outlasted" }, "hazard-partition", "single", "fault-ended"],
-  [{ kind: "table-kept", by: "read" }, "hazard-compaction", "raft:read-index", "tables-released"],
-])("%j is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind) => {
-  const { story, trace } = await protectedBy(why, scenario, topology);
+  [{ kind: "kept", how: "replayed" }, "hazard-crash", "single", "key-replayed", 1],
+  [{ kind: "kept", how: "outlasted" }, "hazard-partition", "single", "fault-ended", 1],
+  [{ kind: "table-kept", by: "read" }, "hazard-compaction", "raft:read-index", "tables-released", 27],
+])("%j is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind, from) => {
+  const { story, trace } = await protectedBy(why, scenario, topology, from);
   expect(story).toMatchObject({ safe: true, finding: undefined, harm: undefined, remedy: undefined });
   expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
 });
