@@ -29,7 +29,7 @@ const SWEPT = ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sha
 const SWEEP = `faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`;
 
 /** Into how many parts each long check is divided. The first tier runs one part, and the second tier runs all. */
-const PARTS = { sweep: 12, labels: 12, suite: 8, determinism: 4, crash: 4, manual: 2 };
+const PARTS = { sweep: 12, labels: 12, suite: 8, determinism: 4, crash: 4, visits: 3, manual: 2 };
 
 /**
  * Returns the number of a part, as an expression for bash. The commit chooses it, so that successive commits cover all
@@ -89,7 +89,7 @@ export const FIRST_TIER = [
     name: "page",
     commands: [
       "npm run renew -- --check start reruns films pictures",
-      `npm run test:browser -- ${START}`,
+      `npm run test:browser -- ${START} --part ${choosePart(PARTS.visits)}`,
       `node test/browser/labels.js --every ${PARTS.labels} --from ${chooseNumber(PARTS.labels)}`,
     ],
     waits: true,
@@ -157,8 +157,8 @@ export const SECOND_TIER = [
   },
   {
     name: "page-full",
-    covers: "the labels in the pictures and timelines of all cells of the table",
-    commands: ["node test/browser/labels.js"],
+    covers: "all visits of the report page, and the labels in the pictures and timelines of all cells of the table",
+    commands: ["npm run renew -- --check start", `npm run test:browser -- ${START}`, "node test/browser/labels.js"],
     waits: true,
   },
   {
