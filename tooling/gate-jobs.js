@@ -74,6 +74,7 @@ export const FIRST_TIER = [
   },
   { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "linux", commands: ["node test/linux/run.js first-tier"], checksPlatform: true },
+  { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
   { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
   { name: "suite-ci", commands: [`faultline run --suite ci ${shard("suite")}`] },
   {
@@ -83,7 +84,6 @@ export const FIRST_TIER = [
   },
   { name: "crash", commands: [`node test/crash/run.js ${choosePart(PARTS.crash)}`] },
   { name: "docs", commands: ["npm run renew -- --check docs"] },
-  { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
   { name: "sweep", commands: [`${SWEEP} ${shard("sweep")}`] },
   {
     name: "page",
