@@ -74,6 +74,14 @@ test("a fault strikes other hosts some time after a call on a certain file", asy
   expect(strike).toMatchObject({ hosts: ["writer"], from: (second?.time ?? 0) + MILLISECOND });
 });
 
+test("a fault counts calls from a message on, although no fault of the plan waits for a message itself", async () => {
+  const step = { call: "fsync", edge: "ends", file: ".log" } as const;
+  const after = { message: "write: ok", edge: "sent" } as const;
+  const { records, strike } = await traced(planWith("single", waiting({ kind: "pause" }, { step, nth: 1, after })));
+  const second = records.filter(({ data }) => data.kind === "file-synced" && String(data["path"]).endsWith(".log"))[1];
+  expect(strike).toMatchObject({ from: second?.time ?? NaN });
+});
+
 test("a fault waits for an event with certain fields that a user's design traces", async () => {
   const seen = new Map<string, number>();
   const design = scripted((operation, node) => {
