@@ -1,6 +1,7 @@
 import type { Message } from "../host/text/message.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import type { Gap } from "../runs/results/gaps.ts";
+import type { LedgerRow } from "../runs/results/ledger.ts";
 import { listNamed, type Counts } from "../runs/results/tally.ts";
 import { isForeseen, type BrokenRule, type Expectation, type Finding } from "../runs/scenario.ts";
 import { checkedMessage, type MessageId } from "../messages/english.ts";
@@ -119,6 +120,7 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
     case "never-stored":
     case "outside-disk":
     case "fault-never-fired":
+    case "not-done":
       return render(gapMessage(problem), language);
     case "situation-missing":
     case "too-few-seeds":
@@ -129,6 +131,7 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
 
 /** Says why runs tested nothing. */
 export function gapMessage(gap: Gap): Message {
+  if (gap.kind === "not-done") return openRowMessage(gap.row);
   if (gap.kind === "never-stored") {
     const id: MessageId = gap.ofProgram === true ? "gap-server-never-stored" : "gap-never-stored";
     return { id, params: { property: gap.property } };
@@ -149,6 +152,12 @@ export function gapMessage(gap: Gap): Message {
     case "fault-never-fired":
       return message(gap.reason === undefined ? "problem-fault-never-fired" : `gap-fault-${gap.reason}`);
   }
+}
+
+/** Says what a test still owes, and how to provide it. */
+export function openRowMessage({ kind, name, of = "" }: LedgerRow): Message {
+  const id: MessageId = `ledger-open-${kind}`;
+  return { id, params: { name, of } };
 }
 
 /** Formats a count with its noun: "1 seed", "2 seeds". */

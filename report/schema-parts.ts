@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import { UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
+import { LEDGER_KINDS } from "../runs/results/ledger.ts";
 import { MISS_REASONS } from "../runs/results/tested.ts";
 import type { FindingKind, FindingName } from "../runs/scenario.ts";
 
@@ -20,6 +21,13 @@ export const missReason = v.picklist(MISS_REASONS);
 export const message = v.strictObject({
   id: v.string(),
   params: v.record(v.string(), v.union([v.string(), v.number()])),
+});
+
+export const ledgerRow = v.strictObject({
+  kind: v.picklist(LEDGER_KINDS),
+  name: v.string(),
+  of: v.exactOptional(v.string()),
+  done: v.boolean(),
 });
 
 export const problem = v.variant("kind", [
@@ -54,6 +62,7 @@ export const problem = v.variant("kind", [
     reason: v.exactOptional(missReason),
     lacks: v.exactOptional(v.string()),
   }),
+  v.strictObject({ kind: v.literal("not-done"), row: ledgerRow }),
   v.strictObject({ kind: v.literal("situation-missing"), metric: v.string(), runs: count, needed: count }),
   v.strictObject({ kind: v.literal("too-many-excused"), excused: count, seeds: count }),
   v.strictObject({ kind: v.literal("unknown-verdicts"), runs: count }),

@@ -10,6 +10,7 @@ import { propertiesOf, UNORDERED } from "../judge/finding-table.ts";
 import type { Verdict } from "../judge/verdict.ts";
 import type { RunReport } from "../run.ts";
 import type { FindingKind } from "../scenario.ts";
+import { findOpenRows, type LedgerRow } from "./ledger.ts";
 import type { Counts } from "./tally.ts";
 import {
   findOutsideFolders,
@@ -51,7 +52,9 @@ export type Gap =
       readonly planned: number;
       readonly reason?: MissReason;
       readonly lacks?: string;
-    };
+    }
+  /** A row of the ledger is open. */
+  | { readonly kind: "not-done"; readonly row: LedgerRow };
 
 const GAP_KINDS: ReadonlySet<string> = new Set<Gap["kind"]>([
   "nothing-succeeded",
@@ -61,6 +64,7 @@ const GAP_KINDS: ReadonlySet<string> = new Set<Gap["kind"]>([
   "never-stored",
   "outside-disk",
   "fault-never-fired",
+  "not-done",
 ]);
 
 /** Picks the gaps from the problems of a report's entry. */
@@ -88,6 +92,14 @@ const NOT_ABOUT_DATA: ReadonlySet<string> = new Set<ModePromise["property"]>([
 export function gapsOf(
   counts: Pick<Counts, "faults" | "tested">,
   states: readonly Pick<DataOutcome, "state" | "reason">[] = [],
+): Gap[] {
+  const open = findOpenRows(counts.tested?.ledger).map((row): Gap => ({ kind: "not-done", row }));
+  return [...findBlindness(counts, states), ...open];
+}
+
+function findBlindness(
+  counts: Pick<Counts, "faults" | "tested">,
+  states: readonly Pick<DataOutcome, "state" | "reason">[],
 ): Gap[] {
   const gaps = findCountedGaps(counts);
   // A run without a verdict is reported as such.

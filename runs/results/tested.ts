@@ -6,6 +6,7 @@
 import { MAX_ASSERTIONS, type Assertion } from "../../topologies/definition/assertion.ts";
 import { isConflict } from "../../topologies/operations/conflict.ts";
 import { addUpgradeCounts, type UpgradeCount } from "../faults/upgrade-count.ts";
+import { sumLedger, type LedgerRow } from "./ledger.ts";
 
 /**
  * - `judged`: a checker compared it with the run, or the run broke it.
@@ -171,6 +172,8 @@ export interface Tested {
   readonly assertions?: readonly AssertionCount[];
   /** Present only for a server with an old build. */
   readonly builds?: UpgradeCount;
+  /** What the test owes. Missing for built-in scenarios on built-in designs, whose controls run in the project's own tests. */
+  readonly ledger?: readonly LedgerRow[];
 }
 
 /** The evidence of a run that was not judged. */
@@ -256,6 +259,7 @@ export function addTested(one: Tested, other: Tested): Tested {
     addAssertionCounts,
   ).slice(0, MAX_ASSERTIONS);
   const builds = addUpgradeCounts(one.builds, other.builds);
+  const ledger = sumLedger([...(one.ledger ?? []), ...(other.ledger ?? [])]);
   const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
   const goals = summed(
     [...(one.goals ?? []), ...(other.goals ?? [])],
@@ -300,6 +304,7 @@ export function addTested(one: Tested, other: Tested): Tested {
     ...(goals.length === 0 ? {} : { goals }),
     ...(assertions.length === 0 ? {} : { assertions }),
     ...(builds && { builds }),
+    ...(ledger.length === 0 ? {} : { ledger }),
   };
 }
 

@@ -34,6 +34,7 @@ export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
   "never-stored": "undecided",
   "outside-disk": "undecided",
   "fault-never-fired": "no-fault",
+  "not-done": "undecided",
 };
 
 /**

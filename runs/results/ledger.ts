@@ -1,0 +1,58 @@
+/**
+ * The ledger lists what a test owes before it may pass: each thing that its user has named must have happened, and each
+ * positive control must have been caught. A result with an open row is undecided.
+ */
+
+/**
+ * - `control`: a positive control, by its name.
+ * - `fault`, `operation`, `setting`: what the plan of a user's scenario states.
+ * - `final-read`: a read of a recorded history that is marked as final, by its key.
+ * - `case`, `cases`: a saved case, and a folder of cases, by their paths.
+ * - `checklist`: a basic kind of failure that a hunt must try.
+ * - `declared-fault`, `action`: what an adapter asks its hunts to inject and to carry out.
+ * - `work`: the work of a crash test.
+ */
+export const LEDGER_KINDS = [
+  "control",
+  "fault",
+  "operation",
+  "setting",
+  "final-read",
+  "case",
+  "cases",
+  "checklist",
+  "declared-fault",
+  "action",
+  "work",
+] as const;
+
+/** What a row of the ledger is about. */
+export type LedgerKind = (typeof LEDGER_KINDS)[number];
+
+/** One thing that a test owes. */
+export interface LedgerRow {
+  readonly kind: LedgerKind;
+  readonly name: string;
+  /** Tells rows of one name apart: the promise that a control must break, or the target of a fault. */
+  readonly of?: string;
+  /**
+   * Whether it has happened in at least one run. A count would depend on the number of workers, because a control is
+   * tried only until it has been caught.
+   */
+  readonly done: boolean;
+}
+
+/** Adds up the rows of several runs or parts. The sum does not depend on their order. */
+export function sumLedger(rows: readonly LedgerRow[]): LedgerRow[] {
+  const sums = new Map<string, LedgerRow>();
+  for (const row of rows) {
+    const key = JSON.stringify([LEDGER_KINDS.indexOf(row.kind), row.name, row.of]);
+    if (sums.get(key)?.done !== true) sums.set(key, row);
+  }
+  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
+}
+
+/** Returns what a test still owes. It may pass only if nothing is left. */
+export function findOpenRows(rows: readonly LedgerRow[] = []): LedgerRow[] {
+  return sumLedger(rows).filter(({ done }) => !done);
+}
