@@ -1,221 +1,266 @@
 /** The jobs of the gate, in its two tiers. In each tier the longest come first, so that the processors finish together. */
+import { ALL_GROUPS, describeTestJob, SHORT_OUTPUT, THOROUGH } from "./gate-tests.js";
+import { BUNDLED_FOLDERS, PORTABLE_FOLDERS, SIMULATED_FOLDERS } from "./source-folders.js";
+
+/** @typedef {"chromium" | "firefox" | "cc" | "compilers" | "servers" | "nodes"} Need */
 
 /**
  * @typedef {object} Job
  * @property {string} name
  * @property {readonly string[]} commands lines for bash, which run in this order until one fails
+ * @property {import("./gate-tests.js").Tests} [tests] the unit tests that these commands run
+ * @property {readonly Need[]} [needs] what must be installed first; "nodes" are all supported versions of Node
  * @property {boolean} [checksPlatform] whether it needs the version of Node that started the gate; the others use the fastest
  * @property {boolean} [waits] whether it often waits for a browser or for servers, and so would leave processors of its own idle
  */
 
-/** @param {readonly string[]} folders */
-const testsOf = (folders) => folders.map((folder) => `test/${folder}/`);
+/**
+ * @typedef {object} Condition
+ * @property {readonly string[]} inputs the files and folders in which a change makes `--changed` add the job
+ * @property {string} [replaces] a job of the first tier that runs a part of this job, and is left out if this job runs
+ */
 
-/** The unit tests of code that depends on details of Node's own modules. The first tier runs them on the oldest version. */
-const PLATFORM_TESTS = testsOf(["host", "terminal", "files", "programs", "loading", "tooling"]);
-/** These files among them have a test that the oldest version skips, because it lacks `node:sqlite` and the compile cache. */
-const NEWER_PLATFORM_TESTS = ["test/programs/crash/fresh-process.test.ts", "test/tooling/launcher.test.ts"];
-/** The unit tests that start many commands. The first tier runs them on the fastest version, which has a compile cache. */
-const COMMAND_TESTS = testsOf(["hunt", "library", "cli"]);
+/** What `.ci/run` runs for every commit. @type {readonly Job[]} */
+export const FIRST_TIER = [
+  { name: "core-tests", ...describeTestJob({ groups: ["core"], costs: ["slow"] }) },
+  { name: "planted-bugs", ...describeTestJob({ groups: ["bugs"], costs: ["slow"] }) },
+  { name: "tests", commands: ["npm test"], tests: { groups: ALL_GROUPS, costs: ["quick"] }, checksPlatform: true },
+  { name: "guard-tests", ...describeTestJob({ groups: ["guards"], costs: ["slow", "long"] }) },
+  { name: "package", commands: ["node test/package/run.js first-tier"], checksPlatform: true },
+  {
+    name: "static",
+    commands: ["npm run lint", "npm run boundaries", "npm run knip", "npm run renew -- --check docs"],
+  },
+  // Without a blob, a part that found nothing would exit as undecided, because the other parts are missing.
+  { name: "suite-ci", commands: ["faultline run --suite ci --shard 1/8 --blob out/suite.blob"] },
+  {
+    name: "determinism",
+    commands: ["npm run test:determinism -- --part 1/4"],
+    needs: ["chromium"],
+    checksPlatform: true,
+  },
+  { name: "crash", commands: ["node test/crash/run.js 1/4"] },
+  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
+  { name: "linux", commands: ["node test/linux/run.js first-tier"], needs: ["cc"], checksPlatform: true },
+  {
+    name: "page",
+    commands: [
+      // With few seeds, some expectations stay undecided, for which the exit code is 2.
+      "{ faultline start --seeds 3 --out out/walk || [ $? = 2 ]; }",
+      "npm run test:browser -- out/walk --walk",
+    ],
+    needs: ["chromium"],
+    waits: true,
+  },
+];
 
-/** @param {readonly string[]} folders each ends in a slash */
-const exclude = (folders) => folders.map((folder) => `--exclude '${folder}**'`).join(" ");
+/** What the jobs with real programs use: all sources except the engine and the measurements of the built-in designs. */
+const REAL_PROGRAMS = [
+  ...BUNDLED_FOLDERS.filter((folder) => folder !== "engine" && folder !== "evaluation"),
+  "examples",
+  "bench",
+  "docs/languages.md",
+  "docs/databases.md",
+  "docs/servers.md",
+  "docs/designs.md",
+  "tooling/manual",
+  "test/linux",
+  "test/wasi",
+  "test/package",
+];
+/** The simulation, and the commands that run its seeds. */
+const RUNS = [...SIMULATED_FOLDERS, "cli/run", "cli/workers"];
+/** The report page, and the commands that write it. */
+const PAGE = [...PORTABLE_FOLDERS, "report-ui", "cli", "test/browser"];
+/** The command line and the library, and the users' code that their tests load. */
+const COMMANDS = [...BUNDLED_FOLDERS, "examples", "bench"];
+/** All that the package contains, and the tests that install it. */
+const PACKAGE = [...BUNDLED_FOLDERS, "report-ui", "examples", "test/package", "tooling/manual"];
+const MANUAL = ["docs", "README.md", "README.zh-CN.md"];
+
+/** This code depends on details of Node's own modules, so two jobs repeat its tests on the other version of Node. */
+const PLATFORM_FOLDERS = ["host", "terminal", "files", "programs", "loading", "hunt", "library", "cli"];
+const PLATFORM_GROUPS = /** @type {const} */ (["guards", "programs", "commands", "tools"]);
 
 /** Where `faultline start` writes the report that several checks read. */
 const START = "out/renew/start";
 
 /** One careful mode of each design. Suite nightly sweeps all of them. */
 const SWEPT = ["shared-disk:careful", "wal-stream:semi", "raft:read-index", "sharded:read-index"];
-const SWEEP = `faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`;
 
-/** Into how many parts each long check is divided. The first tier runs one part, and the second tier runs all. */
-const PARTS = { sweep: 12, labels: 12, suite: 8, determinism: 4, crash: 4, visits: 3, manual: 2 };
-
-/**
- * Returns the number of a part, as an expression for bash. The commit chooses it, so that successive commits cover all
- * parts, and each commit always gets the same result.
- *
- * @param {number} parts
- */
-const chooseNumber = (parts) => `$((16#0$(git rev-parse --short=7 HEAD) % ${parts} + 1))`;
-/** @param {number} parts */
-const choosePart = (parts) => `${chooseNumber(parts)}/${parts}`;
-
-/**
- * Returns the options of `faultline run` for one part. Without a blob, a part that found nothing would exit as
- * undecided, because the other parts are missing.
- *
- * @param {"sweep" | "suite"} check
- */
-const shard = (check) => `--shard ${choosePart(PARTS[check])} --blob out/${check}.blob`;
-
-const SHORT_OUTPUT = "--reporter ./tooling/short-reporter.js";
-/** The few tests with the tag `long` take most of the time of all unit tests, so job long-tests runs them. */
-const NOT_LONG = "--tagsFilter '!long'";
-/** Runs tests at their full size; see test/support/thorough.ts. */
-const THOROUGH = "FAULTLINE_THOROUGH=1";
-
-/** What `.ci/run` runs: every kind of check, with a sample of the longest. @type {readonly Job[]} */
-export const FIRST_TIER = [
-  { name: "tests", commands: [`npm test -- --slow ${exclude([...PLATFORM_TESTS, ...COMMAND_TESTS])}`] },
-  {
-    name: "command-tests",
-    commands: [`vitest run ${NOT_LONG} ${SHORT_OUTPUT} ${[...COMMAND_TESTS, ...NEWER_PLATFORM_TESTS].join(" ")}`],
-  },
-  {
-    name: "package",
-    commands: [`node test/package/run.js first-tier --pages ${choosePart(PARTS.manual)}`],
-    checksPlatform: true,
-  },
-  {
-    name: "platform-tests",
-    commands: [`vitest run ${NOT_LONG} ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`, "npm run test:node-versions"],
-    checksPlatform: true,
-  },
-  { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
-  { name: "linux", commands: ["node test/linux/run.js first-tier"], checksPlatform: true },
-  { name: "figures", commands: ["npm run renew -- --check --quick figures"] },
-  { name: "claims", commands: ["npm run renew -- --check --quick claims"] },
-  { name: "suite-ci", commands: [`faultline run --suite ci ${shard("suite")}`] },
-  {
-    name: "determinism",
-    commands: [`npm run test:determinism -- --part ${choosePart(PARTS.determinism)}`],
-    checksPlatform: true,
-  },
-  { name: "crash", commands: [`node test/crash/run.js ${choosePart(PARTS.crash)}`] },
-  { name: "docs", commands: ["npm run renew -- --check docs"] },
-  { name: "sweep", commands: [`${SWEEP} ${shard("sweep")}`] },
-  {
-    name: "page",
-    commands: [
-      "npm run renew -- --check start reruns films pictures",
-      `npm run test:browser -- ${START} --part ${choosePart(PARTS.visits)}`,
-      `node test/browser/labels.js --every ${PARTS.labels} --from ${chooseNumber(PARTS.labels)}`,
-    ],
-    waits: true,
-  },
-  { name: "site", commands: ["npm run test:site"], checksPlatform: true, waits: true },
-  { name: "real-systems", commands: ["npm run test:real-systems"], waits: true },
-  { name: "deploy", commands: ["npm run test:deploy"], waits: true },
-  { name: "cluster", commands: ["npm run test:cluster"], checksPlatform: true, waits: true },
-];
-
-/**
- * What `.ci/run --full` runs after the first tier. A run that leaves one of these jobs out prints what it `covers`.
- *
- * @type {readonly (Job & { readonly covers: string })[]}
- */
+/** What `.ci/run --full` adds, and what `.ci/run --changed` chooses from. @type {readonly (Job & Condition)[]} */
 export const SECOND_TIER = [
   {
-    name: "long-tests",
-    covers: "the unit tests that have the tag long, such as the stories of planted bugs",
-    commands: [`${THOROUGH} vitest run --tagsFilter long ${SHORT_OUTPUT}`],
-  },
-  {
-    name: "tests-full",
-    covers: "property tests of clusters at full size",
-    // Only the tests that import thorough.ts do more at their full size.
-    commands: [
-      `${THOROUGH} vitest related test/support/thorough.ts --run ${NOT_LONG} --passWithNoTests=false ${SHORT_OUTPUT}`,
-    ],
-  },
-  {
     name: "linux-full",
-    covers:
-      "the templates for installed servers and for an application, RocksDB, Redis and its upgrades, beanstalkd, PostgreSQL, Patroni, root folders, start scripts, RabbitMQ, Consul, ZooKeeper, three of Jepsen's findings, the bugs found in servers, the stories of losses, servers in Python, Java and native Go, libraries on standard input, clusters of several programs, Linux programs with musl, panics of Rust, more of their failures, an unprivileged user, and all versions of Node",
     commands: ["node test/linux/run.js second-tier"],
+    inputs: REAL_PROGRAMS,
+    needs: ["cc", "compilers", "servers", "nodes"],
     // The unprivileged user may be unable to read a version of Node that the gate has installed.
     checksPlatform: true,
   },
-  { name: "sweep-full", covers: `all ${PARTS.sweep} parts of the sweep`, commands: [SWEEP] },
   {
-    name: "platform-tests-newer",
-    covers: "the tests of code that uses Node's own modules, on Node 24",
-    commands: [`vitest run ${SHORT_OUTPUT} ${PLATFORM_TESTS.join(" ")}`],
+    name: "story-tests",
+    ...describeTestJob({ groups: ["stories"], costs: ["slow", "long"] }),
+    inputs: [...PAGE, "programs", "loading", "terminal", "hunt", "examples", "bench", "docs"],
+  },
+  { name: "command-tests", ...describeTestJob({ groups: ["commands"], costs: ["slow", "long"] }), inputs: COMMANDS },
+  { name: "core-tests-long", ...describeTestJob({ groups: ["bugs", "core"], costs: ["long"] }), inputs: COMMANDS },
+  {
+    name: "tests-full",
+    // Only the tests that import thorough.ts do more at their full size.
+    commands: [
+      `${THOROUGH} vitest related test/support/thorough.ts --run --tagsFilter '!long' --passWithNoTests=false ${SHORT_OUTPUT}`,
+    ],
+    inputs: [...PORTABLE_FOLDERS, "report-ui", "test/explain", "test/report-ui", "test/scenarios", "test/topologies"],
   },
   {
-    name: "manual-full",
-    covers: "the commands of all pages of the manual",
-    commands: ["node test/package/run.js manual"],
+    name: "wasi-full",
+    commands: ["node test/wasi/run.js second-tier"],
+    inputs: REAL_PROGRAMS,
+    needs: ["cc", "compilers", "nodes"],
+  },
+  {
+    name: "sweep",
+    commands: [`faultline run --suite sweep ${SWEPT.map((mode) => `--design ${mode}`).join(" ")}`],
+    inputs: RUNS,
+  },
+  {
+    name: "oldest-node",
+    ...describeTestJob({ groups: PLATFORM_GROUPS, costs: ["slow", "long"] }),
+    inputs: PLATFORM_FOLDERS,
     checksPlatform: true,
   },
   {
-    // With this prefix, .ci/run installs the servers.
-    name: "linux-full-rows",
-    covers: "the manual's table of RocksDB, PostgreSQL, etcd and Redis Cluster beside their models",
+    name: "newer-node",
+    ...describeTestJob({ groups: PLATFORM_GROUPS, costs: ["quick"] }),
+    inputs: PLATFORM_FOLDERS,
+  },
+  { name: "program-tests", ...describeTestJob({ groups: ["programs"], costs: ["slow", "long"] }), inputs: COMMANDS },
+  {
+    name: "evaluation-tests",
+    ...describeTestJob({ groups: ["evaluation"], costs: ["slow", "long"] }),
+    inputs: [...PORTABLE_FOLDERS, "loading", "examples"],
+  },
+  {
+    name: "manual",
+    commands: ["node test/package/run.js manual"],
+    inputs: [...PACKAGE, ...MANUAL],
+    checksPlatform: true,
+  },
+  {
+    // With this prefix, GitHub runs the job on Debian.
+    name: "linux-rows",
     commands: ["npm run renew -- --check real-rows"],
+    inputs: [...REAL_PROGRAMS, "tooling/renew"],
+    needs: ["cc", "compilers", "servers"],
   },
   {
     name: "crash-full",
-    covers: "crashes of the engine in all its workloads, and in random ones",
     commands: ["faultline crash"],
+    inputs: ["host", "engine", "sim", "runs/crash", "cli/crash", "test/crash"],
+    replaces: "crash",
   },
-  {
-    name: "suite-ci-full",
-    covers: `all ${PARTS.suite} parts of suite ci, and whether its expected violations show`,
-    commands: ["faultline run --suite ci"],
-  },
-  {
-    name: "page-full",
-    covers: "all visits of the report page, and the labels in the pictures and timelines of all cells of the table",
-    commands: ["npm run renew -- --check start", `npm run test:browser -- ${START}`, "node test/browser/labels.js"],
-    waits: true,
-  },
-  {
-    name: "page-links",
-    covers: "every link of the comparison, the document and the advice, and the commands that pages offer",
-    commands: ["node test/browser/links/run.js"],
-    waits: true,
-  },
-  {
-    name: "classroom",
-    covers:
-      "printed handouts, the reader's place after Back and a reload, the export for Perfetto, and each tab in Firefox",
-    commands: ["node test/browser/classroom.js"],
-    waits: true,
-  },
+  { name: "suite-ci-full", commands: ["faultline run --suite ci"], inputs: RUNS, replaces: "suite-ci" },
   {
     name: "determinism-full",
-    covers: "the fingerprints of all scenarios, also on the versions of Node between the oldest and the newest",
     commands: ["npm run test:determinism"],
+    inputs: [...RUNS, "test/determinism", "test/browser/page"],
+    replaces: "determinism",
+    needs: ["chromium", "nodes"],
     checksPlatform: true,
   },
   {
     name: "package-full",
-    covers: "a git URL, other versions, package managers and test runners, the workflow of init, and the Node examples",
     commands: ["node test/package/run.js second-tier"],
+    inputs: [...PACKAGE, "docs/scenarios.md", "docs/node-programs.md", "docs/crash-testing.md"],
+    needs: ["chromium", "nodes"],
     checksPlatform: true,
-  },
-  {
-    name: "platform-tests-full",
-    covers: "all tests of the command line, the hunt and the library on the oldest Node",
-    commands: [`vitest run ${SHORT_OUTPUT} ${COMMAND_TESTS.join(" ")}`],
-    checksPlatform: true,
-  },
-  {
-    name: "wasi-full",
-    covers:
-      "the etcd server, builds with vendor/ and go.work, hunts and stories of Go libraries, more seeds of their rows, and all versions of Node",
-    commands: ["node test/wasi/run.js second-tier"],
   },
   {
     name: "many-seeds",
-    covers: "more seeds of compaction-race, stale-manifest and register",
     // Suite ci has the seeds before these.
     commands: [
       "faultline run compaction-race stale-manifest --seed-base 5 --seeds 56 --reporter dot",
       "faultline run register --design single --design raft:read-index --design raft:lease --design raft:leader --seed-base 7 --seeds 194 --reporter dot",
     ],
+    inputs: RUNS,
   },
-  { name: "claims-full", covers: "a sample of claims with all seeds", commands: ["npm run renew -- --check claims"] },
+  {
+    name: "figures",
+    commands: ["npm run renew -- --check figures"],
+    inputs: [...RUNS, "cli/compare", "tooling/renew"],
+  },
+  { name: "claims", commands: ["npm run renew -- --check claims"], inputs: [...RUNS, "tooling/renew"] },
   {
     name: "variants",
-    covers: "the recorded repairs of the shared disk, and the rows of range sharding",
     commands: ["npm run renew -- --check variants"],
+    inputs: [...RUNS, "report", "tooling/renew"],
   },
   {
-    name: "figures-full",
-    covers: "the figures of other systems than one rack",
-    commands: ["npm run renew -- --check figures"],
+    name: "tool-tests",
+    ...describeTestJob({ groups: ["tools"], costs: ["slow", "long"] }),
+    inputs: [...COMMANDS, ...MANUAL, "deploy", "tooling/manual", "tooling/renew"],
+  },
+  {
+    name: "node-files",
+    commands: ["npm run test:node-versions"],
+    inputs: ["host", "sim", "programs", "test/programs/crash", "test/node-versions"],
+    needs: ["nodes"],
+    checksPlatform: true,
+  },
+  {
+    name: "page-full",
+    commands: [
+      "npm run renew -- --check start reruns films pictures",
+      `npm run test:browser -- ${START}`,
+      "node test/browser/labels.js",
+    ],
+    inputs: [...PAGE, "hunt", "loading", "examples", "docs/results.md", "docs/pictures", "tooling/renew"],
+    replaces: "page",
+    needs: ["chromium"],
+    waits: true,
+  },
+  { name: "page-links", commands: ["node test/browser/links/run.js"], inputs: PAGE, needs: ["chromium"], waits: true },
+  {
+    name: "classroom",
+    commands: ["node test/browser/classroom.js"],
+    inputs: PAGE,
+    needs: ["chromium", "firefox"],
+    waits: true,
+  },
+  {
+    name: "site",
+    commands: ["npm run test:site"],
+    inputs: [...MANUAL, "report-ui", "tooling/site", "test/browser"],
+    needs: ["chromium"],
+    checksPlatform: true,
+    waits: true,
+  },
+  {
+    name: "real-systems",
+    commands: ["npm run test:real-systems"],
+    inputs: [...SIMULATED_FOLDERS, "bench/reality", "test/real-systems"],
+    waits: true,
+  },
+  {
+    name: "deploy",
+    commands: ["npm run test:deploy"],
+    inputs: ["cli", "deploy", ".github", "test/deploy", "test/package"],
+    waits: true,
+  },
+  {
+    name: "cluster",
+    commands: ["npm run test:cluster"],
+    inputs: [
+      "host",
+      "engine",
+      "topologies",
+      "checkers",
+      "scenarios/bugs",
+      "tooling/process-cluster",
+      "test/real-cluster",
+    ],
+    checksPlatform: true,
+    waits: true,
   },
 ];

@@ -1,13 +1,15 @@
 /**
- * Runs the jobs of `.ci/run`, side by side: the first tier, both tiers with `--full`, or the jobs that are named.
- * With `--list`, it only prints their names as JSON, from which GitHub's workflow makes its matrix.
+ * Runs the jobs of `.ci/run`, side by side. With `--list`, it only prints their names as JSON, from which GitHub's workflow
+ * makes its matrix. With `--needs`, it only prints what `.ci/run` must install for them.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
-import { fastestNode } from "./programs/other-nodes.js";
+import { parseArgs, stripVTControlCharacters } from "node:util";
+import { findAffectedJobs, listChanges } from "./gate-changes.js";
 import { FIRST_TIER, SECOND_TIER } from "./gate-jobs.js";
+import { fastestNode, otherNodes } from "./programs/other-nodes.js";
 
 /** @typedef {import("./gate-jobs.js").Job} Job */
 
@@ -48,17 +50,21 @@ async function runJob({ name, commands, checksPlatform = false }, processors, fa
   const summary = `${status === 0 ? "✔" : "✘"} ${name}: ${printed.trimEnd().split("\n").at(-1)}`;
   mkdirSync(join(root, LOGS), { recursive: true });
   writeFileSync(join(root, LOGS, `${name}.log`), printed);
-  if (status !== 0) process.stdout.write(`\n== ${name}: ${commands.join(" && ")}\n${printed}`);
+  // Of a job that has passed, only Vitest's count of the tests is of interest.
+  const counts = stripVTControlCharacters(printed).match(/^ +Tests .*\n/gm) ?? [];
+  process.stdout.write(status === 0 ? counts.join("") : `\n== .ci/run ${name}\n${printed}`);
   process.stdout.write(`== ${summary}\n`);
   return { passed: status === 0, summary };
 }
 
 /**
- * Runs jobs side by side, and returns a line about each.
+ * Runs jobs side by side, and returns the outcome of each.
  *
  * @param {readonly Job[]} chosen
  */
 async function runJobs(chosen) {
+  // Two jobs must not install the same version at the same time.
+  if (chosen.some(({ needs }) => needs?.includes("nodes"))) otherNodes();
   const fastest = dirname(fastestNode());
   const computing = chosen.filter(({ waits }) => waits !== true);
   const all = listProcessors();
@@ -73,54 +79,89 @@ async function runJobs(chosen) {
     })),
     { jobs: chosen.filter(({ waits }) => waits === true), processors: all },
   ];
-  /** @type {string[]} */
-  const summaries = [];
+  /** @type {Awaited<ReturnType<typeof runJob>>[]} */
+  const outcomes = [];
   await Promise.all(
     lanes.map(async ({ jobs, processors }) => {
       for (const job of jobs) {
         // No job follows the last one, so the other lane would leave its processors idle.
-        const { passed, summary } = await runJob(job, job === computing.at(-1) ? all : processors, fastest);
-        summaries.push(summary);
-        if (!passed) process.exitCode = 1;
+        outcomes.push(await runJob(job, job === computing.at(-1) ? all : processors, fastest));
       }
     }),
   );
-  return summaries;
+  return outcomes;
 }
 
-const words = process.argv.slice(2);
-const names = words.filter((word) => word !== "--full" && word !== "--list");
-const known = [...FIRST_TIER, ...SECOND_TIER];
-const unknown = names.find((name) => known.every((job) => job.name !== name));
-if (unknown !== undefined) {
-  console.error(`there is no job ${unknown}; give --full, or some of ${known.map(({ name }) => name).join(", ")}`);
-  process.exit(2);
-}
-if (names.length > 0 && words.includes("--full")) {
-  console.error("--full runs all jobs; give either --full or the names of jobs");
+/**
+ * @param {string} message
+ * @returns {never}
+ */
+function refuse(message) {
+  console.error(message);
   process.exit(2);
 }
 
-/** @type {Map<string, readonly Job[]>} */
-const stages = new Map();
-if (names.length === 0) stages.set("The first tier", FIRST_TIER);
-else
-  stages.set(
-    "The named jobs",
-    known.filter(({ name }) => names.includes(name)),
-  );
-if (words.includes("--full")) stages.set("The second tier", SECOND_TIER);
+const USAGE = "give --full, --changed REV, or the names of jobs";
 
-if (words.includes("--list")) {
-  console.log(JSON.stringify([...stages.values()].flat().map(({ name }) => name)));
+function readArguments() {
+  const flag = /** @type {const} */ ({ type: "boolean" });
+  try {
+    return parseArgs({
+      options: { full: flag, changed: { type: "string" }, list: flag, needs: flag },
+      allowPositionals: true,
+    });
+  } catch {
+    return refuse(`an option is unknown or has no value; ${USAGE}`);
+  }
+}
+
+/**
+ * Returns the jobs to run, in stages with their titles.
+ *
+ * @param {ReturnType<typeof readArguments>} given
+ * @returns {[string, readonly Job[]][]}
+ */
+function chooseStages({ values: { full = false, changed }, positionals: names }) {
+  if ([full, changed !== undefined, names.length > 0].filter(Boolean).length > 1)
+    refuse(`${USAGE}, but only one of these`);
+  if (names.length > 0) {
+    const known = [...FIRST_TIER, ...SECOND_TIER];
+    const unknown = names.find((name) => known.every((job) => job.name !== name));
+    if (unknown !== undefined)
+      refuse(`there is no job ${unknown}; ${USAGE}: ${known.map(({ name }) => name).join(", ")}`);
+    return [["The named jobs", known.filter(({ name }) => names.includes(name))]];
+  }
+  const files = changed === undefined ? [] : listChanges(changed, root);
+  if (files === undefined)
+    refuse(`Git knows no commit '${changed}'; give --changed a branch, a tag or a hash, such as main`);
+  const added = full ? SECOND_TIER : findAffectedJobs(files);
+  return [
+    ["The first tier", FIRST_TIER.filter(({ name }) => added.every(({ replaces }) => replaces !== name))],
+    ["The second tier", added],
+  ];
+}
+
+const given = readArguments();
+const stages = chooseStages(given).filter(([, jobs]) => jobs.length > 0);
+const chosen = stages.flatMap(([, jobs]) => jobs);
+
+if (given.values.list === true) {
+  console.log(JSON.stringify(chosen.map(({ name }) => name)));
+} else if (given.values.needs === true) {
+  console.log([...new Set(chosen.flatMap(({ needs = [] }) => needs))].join(" "));
 } else {
   const lines = [];
+  let failed = 0;
   for (const [title, jobs] of stages) {
     const start = performance.now();
-    lines.push(...(await runJobs(jobs)), `${title} took ${((performance.now() - start) / 1000).toFixed(0)} s.`);
-  }
-  if (words.length === 0) {
-    lines.push("Left to .ci/run --full:", ...SECOND_TIER.map(({ name, covers }) => `  ${name}: ${covers}`));
+    const outcomes = await runJobs(jobs);
+    failed += outcomes.filter(({ passed }) => !passed).length;
+    lines.push(
+      ...outcomes.map(({ summary }) => summary),
+      `${title} took ${((performance.now() - start) / 1000).toFixed(0)} s.`,
+    );
   }
   console.log(`\n${lines.join("\n")}\nThe output of each job is in ${LOGS}/.`);
+  console.log(`Jobs: ${chosen.length - failed} passed, ${failed} failed`);
+  if (failed > 0) process.exitCode = 1;
 }

@@ -7,12 +7,14 @@ const SLOWEST = 5;
  *
  * @template {import("vitest").RunnerTask} Task
  * @param {readonly Task[]} tasks
- * @param {readonly string[]} filters Vitest's option --tagsFilter, in which "!slow" leaves out the tag "slow"
+ * @param {readonly string[]} filters Vitest's option --tagsFilter, in which "!slow" leaves out the tag "slow", and "slow" requires it
  * @returns {Task[]}
  */
 function withoutOmittedTests(tasks, filters) {
   return tasks.flatMap((task) => {
-    if (task.type === "test") return task.tags?.some((tag) => filters.includes(`!${tag}`)) ? [] : [task];
+    const has = (/** @type {string} */ tag) => task.tags?.includes(tag) === true;
+    if (task.type === "test")
+      return filters.every((filter) => (filter.startsWith("!") ? !has(filter.slice(1)) : has(filter))) ? [task] : [];
     const kept = withoutOmittedTests(task.tasks, filters);
     // A file that cannot be loaded has no tests either, but it must be counted.
     return kept.length === 0 && task.result?.state !== "fail" ? [] : [{ ...task, tasks: kept }];

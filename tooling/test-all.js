@@ -1,6 +1,6 @@
 /**
- * `npm test`: the static checks and the unit tests. `--slow` adds the slow checks and tests. `--thorough` also adds
- * the long tests, and runs all tests at their full size. All other arguments go to Vitest.
+ * `npm test`: the quick static checks and unit tests. `--thorough` adds the other checks and the slow and long tests, and runs
+ * all tests at their full size. All other arguments go to Vitest.
  */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
@@ -69,22 +69,14 @@ function omitTagged(tag) {
 // The checks run beside the tests, because tests that wait for a timer or a program leave processors idle.
 const vitest = join(root, "node_modules/vitest/vitest.mjs");
 const isThorough = process.argv.includes("--thorough");
-const includesSlow = isThorough || process.argv.includes("--slow");
-const given = process.argv.slice(2).filter((word) => word !== "--slow" && word !== "--thorough");
+const given = process.argv.slice(2).filter((word) => word !== "--thorough");
 const env = isThorough ? { ...process.env, FAULTLINE_THOROUGH: "1" } : process.env;
 const output = ["--reporter=./tooling/short-reporter.js", "--silent=passed-only"];
-const words = [
-  vitest,
-  "run",
-  ...output,
-  ...(includesSlow ? [] : omitTagged("slow")),
-  ...(isThorough ? [] : omitTagged("long")),
-  ...given,
-];
+const words = [vitest, "run", ...output, ...(isThorough ? [] : ["slow", "long"].flatMap(omitTagged)), ...given];
 const tested = ended(spawn(process.execPath, words, { cwd: root, env, stdio: "inherit" }));
 const outcomes = [];
-for (const name of includesSlow ? ALL_CHECKS : QUICK_CHECKS) outcomes.push(await check(name));
+for (const name of isThorough ? ALL_CHECKS : QUICK_CHECKS) outcomes.push(await check(name));
 process.exitCode = (await tested) && outcomes.every(({ passed }) => passed) ? 0 : 1;
 process.stdout.write(`\n${outcomes.map(({ report }) => report).join("")}`);
-if (!includesSlow)
+if (!isThorough)
   process.stdout.write("npm run test:thorough adds the slow and long tests, lint with types, boundaries and knip.\n");

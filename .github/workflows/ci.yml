@@ -12,3 +12,6 @@ concurrency:
 jobs:
   gate:
     uses: ./.github/workflows/gate.yml
+    with:
+      # A push has no such commit, so it gets only the first tier.
+      since: ${{ github.event.pull_request.base.sha }}

@@ -8,6 +8,10 @@ on:
         description: Whether the second tier runs too
         type: boolean
         default: false
+      since:
+        description: A commit. The jobs of the second tier that the changes since it can affect run too.
+        type: string
+        default: ""
 
 permissions:
   contents: read
@@ -20,14 +24,17 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
           node-version: 20
       - id: list
         run: |
-          jobs=$(node tooling/gate.js --list ${{ inputs.full && '--full' || '' }})
+          jobs=$(.ci/run --list ${{ inputs.full && '--full' || '' }} ${SINCE:+--changed "$SINCE"})
           echo "jobs=$jobs" >> "$GITHUB_OUTPUT"
+        env:
+          SINCE: ${{ inputs.since }}
 
   check:
     name: ${{ matrix.job }}

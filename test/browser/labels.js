@@ -1,11 +1,9 @@
 /**
  * Checks that no label covers a name or another label: in the picture of every step and in the timeline of every cell of
- * the table, on a wide and on a narrow screen, in both languages. `node test/browser/labels.js [--every N] [--from K]`
- * checks only every N-th cell, beginning with the K-th. It reads the page of `npm run build`.
+ * the table, on a wide and on a narrow screen, in both languages. It reads the page of `npm run build`.
  */
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { parseArgs } from "node:util";
 import { launchChromium, TIMEOUT } from "../../tooling/programs/chromium.js";
 import { listCells } from "./cells.js";
 import { inEachLanguage } from "./languages.js";
@@ -128,15 +126,11 @@ async function noticesCoveredName(page) {
   return /** @type {string[]} */ (await page.evaluate(`(${FIND_COVERED})()`)).length > 0;
 }
 
-const { values } = parseArgs({
-  options: { every: { type: "string", default: "1" }, from: { type: "string", default: "1" } },
-});
 const browser = await launchChromium();
 try {
   const page = await browser.newPage({ locale: "en-GB", reducedMotion: "reduce" });
   page.setDefaultTimeout(TIMEOUT);
-  const all = await listCells(page, pathToFileURL(join(import.meta.dirname, "../../dist/page/report.html")).href);
-  const cells = all.filter((_, place) => place % Number(values.every) === Number(values.from) - 1);
+  const cells = await listCells(page, pathToFileURL(join(import.meta.dirname, "../../dist/page/report.html")).href);
   let failures = 0;
   for (const { name, link } of cells) {
     const found = await checkCell(page, link);
@@ -144,7 +138,7 @@ try {
     failures += found.length;
   }
   if (cells.length === 0 || !(await noticesCoveredName(page))) throw new Error("the check of labels tested nothing");
-  process.stdout.write(`${cells.length} of ${all.length} cells checked; ${failures} problems\n`);
+  process.stdout.write(`${cells.length} cells checked; ${failures} problems\n`);
   process.exitCode = failures === 0 ? 0 : 1;
 } finally {
   await browser.close();

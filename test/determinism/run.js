@@ -1,7 +1,7 @@
 /**
  * Runs a seed of every scenario on the main thread of this version of Node, on a worker thread of each other version, and in
  * Chromium. All must give the same verdicts and fingerprints. With `--part I/N`, it runs only every N-th scenario, and
- * the only other version is the newest.
+ * the only other version is the fastest.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parseArgs } from "node:util";
 import { bundleForNode } from "../../tooling/programs/bundle-for-node.js";
-import { otherNodes } from "../../tooling/programs/other-nodes.js";
+import { fastestNode, otherNodes } from "../../tooling/programs/other-nodes.js";
 import { run } from "../support/run.js";
 import { runInChromium } from "./chromium.js";
 
@@ -42,7 +42,7 @@ function compare(expected, actual) {
 
 const WHOLE = "1/1";
 const { part } = parseArgs({ options: { part: { type: "string", default: WHOLE } } }).values;
-const nodes = part === WHOLE ? otherNodes() : otherNodes().slice(-1);
+const nodes = part === WHOLE ? otherNodes() : [fastestNode()];
 const folder = mkdtempSync(join(tmpdir(), "faultline-determinism-"));
 try {
   // This bundles the worker again if a source has changed.

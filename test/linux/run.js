@@ -9,7 +9,7 @@ import { delimiter, join } from "node:path";
 import { listGuides } from "../../tooling/manual/pages.js";
 import { copyProject } from "../../tooling/manual/project.js";
 import { provideNewRust } from "../../tooling/programs/compilers.js";
-import { otherNodes } from "../../tooling/programs/other-nodes.js";
+import { fastestNode, otherNodes } from "../../tooling/programs/other-nodes.js";
 import { followGuide, followSteps } from "../package/manual.js";
 import { pack } from "../package/tools.js";
 import { runParts } from "../support/run-parts.js";
@@ -83,12 +83,17 @@ async function followGuides(job) {
 }
 
 const FIRST_TIER = {
+  seal: () => checkSeal(project),
+  repeats: () => checkRepeats(project, [fastestNode()]),
+  case: () => checkCase(project),
+};
+
+const SECOND_TIER = {
   guide: () => followGuides("linux"),
   calls() {
     compareWithShimOf("gcc", "-pie");
     compareWithShimOf("clang", "-static");
   },
-  seal: () => checkSeal(project),
   files() {
     checkPermissions(project);
     checkLockUpgrade(project);
@@ -99,14 +104,9 @@ const FIRST_TIER = {
     checkCrashStory(project);
     checkAssertions(project);
   },
-  repeats: () => checkRepeats(project, otherNodes().slice(-1)),
   spins: () => checkSpins(project),
   maelstrom: () => checkPythonForMaelstrom(project),
   node: () => checkRealNode(project),
-  case: () => checkCase(project),
-};
-
-const SECOND_TIER = {
   rocksdb: () => checkRocksDb(project.folder),
   redis: () => checkRedis(project.folder),
   templates: () => checkServerTemplates(project),
@@ -168,7 +168,11 @@ const SECOND_TIER = {
     checkTranscripts(project);
     checkLossStories(project);
   },
-  "repeats-full": () => checkRepeats(project, otherNodes()),
+  "repeats-full": () =>
+    checkRepeats(
+      project,
+      otherNodes().filter((node) => node !== fastestNode()),
+    ),
   syscalls: () => checkCallLog(project),
   processes() {
     checkScriptWithHelper(project);

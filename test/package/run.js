@@ -4,18 +4,14 @@
  * docs/crash-testing.md describes, follows docs/node-programs.md, runs examples/, weighs the package, and uses it with each
  * supported version of fast-check.
  *
- * `node test/package/run.js [PART...]` runs only some parts: versions of Node, "global", "git", "managers", "init", "crash-test",
- * "node-programs", "fast-check", "stack-traces", "weight", or a page of the manual such as "docs/ci.md". "first-tier" and
- * "second-tier" stand for the parts that each tier of the gate runs. With `--pages I/N`, the first tier has the tutorial and
- * only every N-th of the other pages. "manual" stands for all pages.
+ * `node test/package/run.js [PART...]` runs only some of the parts below, or a page of the manual such as "docs/ci.md".
+ * "first-tier", "manual" and "second-tier" stand for the parts of the gate's jobs package, manual and package-full.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { availableParallelism, tmpdir } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
 import { listGuides } from "../../tooling/manual/pages.js";
 import { otherNodes } from "../../tooling/programs/other-nodes.js";
-import { takePart } from "../support/part.js";
 import { run } from "../support/run.js";
 import { checkCrashTest } from "./crash-test.js";
 import { checkFastCheck, checkWeight } from "./light-package.js";
@@ -30,23 +26,32 @@ import { pack } from "./tools.js";
 
 const root = join(import.meta.dirname, "../..");
 
-const { values, positionals } = parseArgs({
-  options: { pages: { type: "string", default: "1/1" } },
-  allowPositionals: true,
-});
+/** The tutorial has a server, and the other page a test with `faultline/node`. */
+const FIRST_TIER = ["docs/tutorial.md", "docs/node-programs.md", "this-node", "weight"];
+
 const guides = listGuides("package");
 const pages = guides.map(({ page }) => page);
-const chosenPages = ["docs/tutorial.md", ...takePart(pages, values.pages)];
-const omittedPages = pages.filter((page) => !chosenPages.includes(page));
 
-const nodes = [process.execPath, ...otherNodes()];
+/**
+ * @param {readonly string[]} nodes
+ * @param {string} home each version gets a folder whose path begins with this
+ * @param {string} archive
+ */
+async function checkNodeVersions(nodes, home, archive) {
+  for (const node of nodes) {
+    const version = (await run([node, "--print", "process.versions.node"], root)).stdout.trim();
+    await checkNodeVersion(node, version, `${home}-${version}`, archive);
+  }
+}
+
 const folder = mkdtempSync(join(tmpdir(), "faultline-package-"));
 try {
   const archive = await pack(folder);
 
   /** Those that take longest come first. @type {Map<string, (home: string) => Promise<void>>} */
   const parts = new Map([
-    ["node-programs", (home) => checkNodePrograms(home, archive, nodes)],
+    ["node-programs", (home) => checkNodePrograms(home, archive, [process.execPath, ...otherNodes()])],
+    ["other-nodes", (home) => checkNodeVersions(otherNodes(), home, archive)],
     ["git", (home) => checkGitInstall(home, root)],
     ["test-runners", (home) => checkTestRunners(home, archive)],
     ["init", (home) => checkFirstSteps(home, archive)],
@@ -54,23 +59,19 @@ try {
     ["fast-check", (home) => checkFastCheck(home, archive)],
     ["managers", (home) => checkOtherManagers(home, archive)],
     ["stack-traces", (home) => checkStackTraces(home, archive)],
+    ["this-node", (home) => checkNodeVersions([process.execPath], home, archive)],
     ["weight", (home) => checkWeight(home, archive)],
   ]);
-  const secondTier = ["node-programs", "git", "init", "test-runners", "crash-test", "fast-check", "managers"];
-  for (const node of nodes) {
-    const version = (await run([node, "--print", "process.versions.node"], folder)).stdout.trim();
-    parts.set(version, (home) => checkNodeVersion(node, version, home, archive));
-    if (node !== process.execPath) secondTier.push(version);
-  }
   for (const guide of guides) parts.set(guide.page, (home) => followGuide(guide, home, archive));
   parts.set("global", (home) => checkGlobalInstall(home, archive));
 
+  const others = [...parts.keys()].filter((part) => !FIRST_TIER.includes(part));
   const tiers = new Map([
-    ["first-tier", [...parts.keys()].filter((part) => ![...secondTier, ...omittedPages].includes(part))],
-    ["second-tier", secondTier],
-    ["manual", pages],
+    ["first-tier", FIRST_TIER],
+    ["manual", others.filter((part) => pages.includes(part))],
+    ["second-tier", others.filter((part) => !pages.includes(part))],
   ]);
-  const given = positionals.flatMap((word) => tiers.get(word) ?? word);
+  const given = process.argv.slice(2).flatMap((word) => tiers.get(word) ?? word);
   const wanted = given.length > 0 ? given : [...parts.keys()];
   const unknown = wanted.find((part) => !parts.has(part));
   if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; known: ${[...parts.keys()].join(", ")}`);

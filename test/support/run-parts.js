@@ -5,7 +5,7 @@
  *
  * @param {Parts} firstTier
  * @param {Parts} secondTier
- * @param {() => Promise<void>} prepare called once the names are checked
+ * @param {(hasSecondTier: boolean) => Promise<void>} prepare called once the names are checked
  */
 export async function runParts(firstTier, secondTier, prepare) {
   const parts = { ...firstTier, ...secondTier };
@@ -17,7 +17,7 @@ export async function runParts(firstTier, secondTier, prepare) {
   const unknown = given.find((name) => !Object.hasOwn(parts, name));
   if (unknown !== undefined) throw new Error(`unknown part '${unknown}'; known: ${Object.keys(parts).join(", ")}`);
 
-  await prepare();
+  await prepare(given.length === 0 || given.some((name) => Object.hasOwn(secondTier, name)));
   for (const [name, part] of Object.entries(parts)) {
     if (given.length > 0 && !given.includes(name)) continue;
     const start = performance.now();

@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { listGuides } from "../../tooling/manual/pages.js";
 import { copyProject } from "../../tooling/manual/project.js";
-import { GO_VERSIONS, provideCompilers } from "../../tooling/programs/compilers.js";
+import { GO_VERSIONS, provideCompilers, provideGo } from "../../tooling/programs/compilers.js";
 import { checkWasiInput } from "../linux/input/check.js";
 import { Project } from "../linux/project.js";
 import { followGuide, followSteps } from "../package/manual.js";
@@ -30,7 +30,6 @@ const EXAMPLES = ["etcd-raft", "goleveldb"];
 
 const folder = mkdtempSync(join(tmpdir(), "faultline-wasi-"));
 process.on("exit", () => rmSync(folder, { recursive: true }));
-Object.assign(process.env, provideCompilers(join(folder, "bin")));
 const archive = await pack(folder);
 const project = join(folder, "project");
 
@@ -38,6 +37,11 @@ const project = join(folder, "project");
 
 /** @type {Parts} */
 const FIRST_TIER = {
+  released: () => checkReleasedCase(project),
+};
+
+/** @type {Parts} */
+const SECOND_TIER = {
   calls: () => compareCalls(project),
   async guides() {
     for (const guide of listGuides("wasi")) await followGuide(guide, join(folder, guide.page), archive);
@@ -49,15 +53,6 @@ const FIRST_TIER = {
     for (const command of commands)
       await shell(command.replace(/--seeds \d+/, "--seeds 1").replace(" hunt ", " hunt --seed 1 --runs 2 "));
   },
-  // The guide builds its server with the newest Go.
-  build: () => checkModuleBuild(project, GO_VERSIONS.oldest),
-  released: () => checkReleasedCase(project),
-  table: () => compareWithTable(project, 1),
-  fingerprints: () => compareFingerprints(project, otherNodes().slice(-1)),
-};
-
-/** @type {Parts} */
-const SECOND_TIER = {
   async examples() {
     for (const name of EXAMPLES) await followSteps(`examples/${name}/README.md`, project);
   },
@@ -67,8 +62,8 @@ const SECOND_TIER = {
     await compareFingerprints(project, otherNodes().slice(-1), ETCD_SERVER);
     await compareGrpc(project, join(project, "etcd/_gopath"));
   },
-  async "build-full"() {
-    await checkModuleBuild(project, GO_VERSIONS.newest);
+  async build() {
+    for (const version of Object.values(GO_VERSIONS)) await checkModuleBuild(project, version);
     await checkOtherLayouts(project);
     await checkBuildMistakes(project);
   },
@@ -77,8 +72,8 @@ const SECOND_TIER = {
   input: () => checkWasiInput(new Project(project)),
   requests: () => checkRequests(project),
   stories: () => checkStories(project),
-  "table-full": () => compareWithTable(project, 3),
-  "fingerprints-full": () => compareFingerprints(project, otherNodes()),
+  table: () => compareWithTable(project, 3),
+  fingerprints: () => compareFingerprints(project, otherNodes()),
 };
 
 /** Runs a command in the project, and requires it to succeed. @param {string} command */
@@ -88,7 +83,6 @@ async function shell(command) {
 }
 
 async function buildExamples() {
-  await copyProject(project, archive);
   await shell("npx faultline init --template go");
   await shell(`cp -r node_modules/faultline/examples/{${EXAMPLES.join()}} .`);
   addDebianModules(project);
@@ -97,4 +91,8 @@ async function buildExamples() {
     await shell(`GOOS=wasip1 GOARCH=wasm go build -trimpath -buildvcs=false -o ${name}/store.wasm ./${name}`);
 }
 
-await runParts(FIRST_TIER, SECOND_TIER, buildExamples);
+await runParts(FIRST_TIER, SECOND_TIER, async (hasSecondTier) => {
+  Object.assign(process.env, hasSecondTier ? provideCompilers(join(folder, "bin")) : provideGo());
+  await copyProject(project, archive);
+  if (hasSecondTier) await buildExamples();
+});

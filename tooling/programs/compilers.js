@@ -42,6 +42,11 @@ function hideGoSettings() {
   return { ...Object.fromEntries(emptied), GOENV: "off", GOTOOLCHAIN: "local" };
 }
 
+/** Returns the variables with which `go` works as the guides show it. */
+export function provideGo() {
+  return { ...hideGoSettings(), PATH: pathWithGo(GO_VERSIONS.newest), GOPROXY: "off", GOSUMDB: "off" };
+}
+
 /** Debian 12 has Rust 1.63, in which the target still has its old name. */
 const DEBIAN_RUST_TARGET = "/usr/lib/rustlib/wasm32-wasi";
 const DEBIAN_RUSTC = '#!/bin/bash\nexec /usr/bin/rustc "${@/wasm32-wasip1/wasm32-wasi}"\n';
@@ -60,17 +65,13 @@ export function provideCompilers(folder) {
     // A newer Cargo on the PATH would pass options that this compiler does not know.
     writeFileSync(join(folder, "cargo"), DEBIAN_CARGO, { mode: 0o755 });
   }
-  const variables = {
-    ...hideGoSettings(),
-    PATH: [folder, pathWithGo(GO_VERSIONS.newest)].join(delimiter),
-    GOPROXY: "off",
-    GOSUMDB: "off",
-  };
+  const go = provideGo();
+  const variables = { ...go, PATH: [folder, go.PATH].join(delimiter) };
   for (const compiler of ["rustc", "clang"]) {
     try {
       execFileSync(compiler, ["--version"], { env: { ...process.env, ...variables } });
     } catch (cause) {
-      throw new Error(`${compiler} is missing; on Debian 12, '.ci/run wasi' installs it`, { cause });
+      throw new Error(`${compiler} is missing; on Debian 12, '.ci/run wasi-full' installs it`, { cause });
     }
   }
   return variables;

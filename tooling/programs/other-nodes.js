@@ -15,12 +15,15 @@ const VERSIONS = ["22.22.3", FASTEST, "26.10.0"];
 export function otherNodes() {
   const { NODES } = process.env;
   if (NODES !== undefined) return NODES.split(delimiter);
-  const otherwise = ", or name other versions of Node in the variable NODES";
-  return VERSIONS.map((version) => fromCondaForge([`nodejs=${version}`], "node", otherwise));
+  return VERSIONS.map(install);
 }
 
 /** Returns the version of Node that runs seeds fastest: Node 24, or the last one that NODES names. */
 export function fastestNode() {
-  const nodes = otherNodes();
-  return nodes[process.env["NODES"] === undefined ? VERSIONS.indexOf(FASTEST) : nodes.length - 1] ?? process.execPath;
+  return process.env["NODES"]?.split(delimiter).at(-1) ?? install(FASTEST);
+}
+
+/** @param {string} version */
+function install(version) {
+  return fromCondaForge([`nodejs=${version}`], "node", ", or name other versions of Node in the variable NODES");
 }

@@ -63,7 +63,7 @@ describe("the conclusions", () => {
 describe("the checklist for implementers", () => {
   const commands = commandsOf("conclusions");
 
-  // The gate runs `faultline bugs`, which fails unless each of them is caught.
+  // The gate's job planted-bugs fails unless each of them is caught.
   test("names only bugs that are planted, each in the design whose mechanism it removes", () => {
     const named = read("docs/conclusions.md").match(/(?<=\| `)[A-Z]+-\d+(?=` \|)/g) ?? [];
     expect(named.length).toBeGreaterThan(30);

@@ -20,25 +20,6 @@ const walStreamBugs = bugs.filter(({ id }) => id.startsWith("PB-"));
 const raftBugs = bugs.filter(({ id }) => id.startsWith("RF-"));
 const shardBugs = bugs.filter(({ id }) => id.startsWith("SR-"));
 
-/** Bugs that one of the first seeds reveals. The slow tests of test/explain/story/ hunt all of them. */
-const QUICK: ReadonlySet<string> = new Set([
-  "SS-3",
-  "SS-6",
-  "PB-1",
-  "PB-3",
-  "PB-4",
-  "PB-6",
-  "PB-7",
-  "PB-9",
-  "RF-6",
-  "RF-8",
-  "RF-11",
-  "RF-17",
-  "SR-28",
-]);
-
-const quick = (group: readonly PlantedDesignBug[]): PlantedDesignBug[] => group.filter(({ id }) => QUICK.has(id));
-
 function soundOf({ topology, healthy }: PlantedDesignBug): Topology | undefined {
   return healthy ?? topologies.get(modeOf(topology.id));
 }
@@ -82,6 +63,9 @@ describe("published bugs of designs", () => {
       expect(topology.id).toContain(`+${id}`);
     }
   });
+
+  // The first tier of the gate hunts all of them, whatever they cost. The tests of test/explain/story/ check their stories.
+  it.each(bugs)("$id is found: $title", (bug) => expectCaught(bug));
 });
 
 describe("published bugs of databases whose files several machines read", () => {
@@ -91,8 +75,6 @@ describe("published bugs of databases whose files several machines read", () => 
     expect(ids).toEqual(Array.from({ length: 15 }, (_, index) => `SS-${index + 1}`).sort());
   });
 
-  it.each(quick(sharedDiskBugs))("$id is found: $title", (bug) => expectCaught(bug));
-
   it.each(withOwnHunt(sharedDiskBugs))("finds nothing in the design without $id", expectNoAlarm);
 });
 
@@ -100,8 +82,6 @@ describe("published bugs of designs with a primary and replicas", () => {
   it("all are planted", () => {
     expect(walStreamBugs.map(({ id }) => id)).toEqual(Array.from({ length: 16 }, (_, index) => `PB-${index + 1}`));
   });
-
-  it.each(quick(walStreamBugs))("$id is found: $title", (bug) => expectCaught(bug));
 
   it.each(withOwnHunt(walStreamBugs))("finds nothing in the design without $id", expectNoAlarm);
 });
@@ -114,19 +94,11 @@ describe("published bugs of Raft", () => {
     expect([...new Set(numbers)].sort((a, b) => a - b)).toEqual(Array.from({ length: 29 }, (_, index) => index + 1));
   });
 
-  it.each(quick(raftBugs))("$id is found: $title", (bug) => expectCaught(bug));
-
   it.each(withOwnHunt(raftBugs))("finds nothing in the design without $id", expectNoAlarm);
 });
 
 describe("published bugs of sharded clusters", () => {
-  it.each(quick(shardBugs))("$id is caught: $title", (bug) => expectCaught(bug));
-
   it.each(withOwnHunt(shardBugs))("the sound design raises no alarm where $id is hunted", expectNoAlarm);
-});
-
-describe("published bugs of databases on an object store", () => {
-  it.each(bugs.filter(({ id }) => id.startsWith("OS-")))("$id is found: $title", (bug) => expectCaught(bug));
 });
 
 it("a hunt ends a run at its first broken invariant, which the whole run finds at the same time", async () => {

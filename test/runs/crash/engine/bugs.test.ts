@@ -43,10 +43,11 @@ describe("published bugs of storage engines", () => {
   }
 
   const all = [...plantedBugs.values()];
-  const long = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
+  const slow = new Set(["ST-6", "ST-7", "ST-9", "ST-11", "ST-13", "ST-19", "ST-20", "ST-21"]);
   const title = "$id is found, and its case reproduces it: $title";
-  it.each(all.filter(({ id }) => !long.has(id)))(title, expectFound);
-  it.each(all.filter(({ id }) => long.has(id)))(title, { tags: ["long"] }, expectFound);
+  it.each(all.filter(({ id }) => !slow.has(id)))(title, expectFound);
+  // The first tier of the gate hunts all planted bugs, whatever they cost.
+  it.each(all.filter(({ id }) => slow.has(id)))(title, { tags: ["slow"] }, expectFound);
 
   const printed = async (id: string): Promise<string> => {
     const { failure } = await hunt(plantedBugs.get(id) as PlantedBug, new NodeDrain());

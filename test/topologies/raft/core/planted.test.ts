@@ -10,7 +10,7 @@ const SEEDS = 500;
 describe("a planted bug", () => {
   it.each(PLANTS.filter(({ clusters }) => clusters))(
     "is found in random clusters: $rule",
-    { tags: ["long"] },
+    { tags: ["slow"] },
     ({ plant }) => {
       expect(() => {
         for (let seed = 1; seed <= SEEDS; seed++) play(seed, plant);
