@@ -71,6 +71,7 @@ async function runSeed(job: SeedJob, watched: Watched): Promise<SeedResult> {
     countsMessages,
     isRepetition,
     followUps: job.followUps,
+    ledger: job.ledger,
     ...limit,
   };
   let report = await runPlan(plan, options);

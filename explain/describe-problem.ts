@@ -2,6 +2,8 @@ import type { Message } from "../host/text/message.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import type { Gap } from "../runs/results/gaps.ts";
 import type { LedgerRow } from "../runs/results/ledger.ts";
+import type { MissedFaults } from "../runs/results/tested.ts";
+import { CONTROLS } from "../runs/controls/controls.ts";
 import { listNamed, type Counts } from "../runs/results/tally.ts";
 import { isForeseen, type BrokenRule, type Expectation, type Finding } from "../runs/scenario.ts";
 import { checkedMessage, type MessageId } from "../messages/english.ts";
@@ -131,7 +133,7 @@ export function problemText(problem: ExpectationProblem, language: Language = "e
 
 /** Says why runs tested nothing. */
 export function gapMessage(gap: Gap): Message {
-  if (gap.kind === "not-done") return openRowMessage(gap.row);
+  if (gap.kind === "not-done") return openRowMessage(gap.row, gap);
   if (gap.kind === "never-stored") {
     const id: MessageId = gap.ofProgram === true ? "gap-server-never-stored" : "gap-never-stored";
     return { id, params: { property: gap.property } };
@@ -155,9 +157,15 @@ export function gapMessage(gap: Gap): Message {
 }
 
 /** Says what a test still owes, and how to provide it. */
-export function openRowMessage({ kind, name, of = "" }: LedgerRow): Message {
-  const id: MessageId = `ledger-open-${kind}`;
-  return { id, params: { name, of } };
+export function openRowMessage(
+  { kind, name, of = "", times = 1 }: LedgerRow,
+  { reason = "not-due", lacks = "" }: Partial<Pick<MissedFaults, "reason" | "lacks">> = {},
+): Message {
+  const control = CONTROLS.find((each) => kind === "control" && each === name);
+  if (control !== undefined)
+    return checkedMessage(of === "" ? `control-missed-${control}` : "control-missed-of", { of });
+  const id: MessageId = kind === "fault" ? `ledger-fault-${reason}` : `ledger-open-${kind}`;
+  return { id, params: { name, of: times > 1 ? `${times} × ${of}` : of, lacks } };
 }
 
 /** Formats a count with its noun: "1 seed", "2 seeds". */

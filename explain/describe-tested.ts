@@ -1,6 +1,7 @@
 /** Puts into words what runs tested. The terminal, JUnit, GitHub's summary and a replay print the same lines. */
 
 import type { Message } from "../host/text/message.ts";
+import { CONTROLS } from "../runs/controls/controls.ts";
 import { missesByClass } from "../runs/results/gaps.ts";
 import type { Counts } from "../runs/results/tally.ts";
 import { countConflicts, findEmptyNodes, findIdleInvariants, total, type Tested } from "../runs/results/tested.ts";
@@ -30,6 +31,7 @@ export function testedLines(counts: TestedCounts, language: Language): TestedLin
     promisesLine(tested, seeds, words),
     operationsLine(tested, words),
     faultsLine(counts, words),
+    ...controlsLines(tested, language),
     ...buildsLines(tested, words),
     ...messagesLines(tested, words),
     ...actionsLines(tested, words),
@@ -39,6 +41,22 @@ export function testedLines(counts: TestedCounts, language: Language): TestedLin
 /** Returns {@link testedLines} as plain text. */
 export function testedText(counts: TestedCounts, language: Language): string[] {
   return testedLines(counts, language).map(({ title, count, text }) => `${title} ${count} ${text}`);
+}
+
+/** Says in one line which positive controls were caught, and how many writes were read back. Empty without a ledger. */
+export function controlsLines({ ledger = [], writes }: Tested, language: Language): TestedLine[] {
+  const { say, list, clauses } = wordsIn(language);
+  const caught = CONTROLS.filter((control) => {
+    const rows = ledger.filter(({ kind, name }) => kind === "control" && name === control);
+    return rows.length > 0 && rows.every(({ done }) => done);
+  });
+  const parts = [
+    ...(caught.length === 0
+      ? []
+      : [say("controls-caught", { names: list(caught.map((each) => say(`control-${each}`))) })]),
+    ...(writes === undefined ? [] : [say("controls-read-back", { ...writes })]),
+  ];
+  return parts.length === 0 ? [] : [{ title: say("controls-title"), count: caught.length, text: clauses(parts) }];
 }
 
 interface Words {

@@ -1,6 +1,6 @@
 /** Rejects plans that a design cannot carry out. Their runs would test nothing, but seem to pass. */
 
-import { allSettings } from "../evaluation/choice/design-settings.ts";
+import { similarNames } from "../host/similar-names.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { shapeProblems } from "../runs/plans/plan-schema.ts";
 import type { Scenario } from "../runs/scenario.ts";
@@ -9,8 +9,8 @@ import { missingOperations } from "../runs/plans/supported-operations.ts";
 import { topologies } from "../scenarios/catalogue.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
-import { text, UsageError } from "../terminal/usage-error.ts";
-import { misspeltFields } from "./misspelt-fields.ts";
+import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
+import { listDeclaredSettings } from "./open-ledger.ts";
 import { planProblemText } from "./plan-problem.ts";
 import { fitToOperations } from "../runs/fit-to-design.ts";
 import { withoutChanges } from "../topologies/definition/variant-name.ts";
@@ -22,12 +22,12 @@ import { withoutChanges } from "../topologies/definition/variant-name.ts";
  * @throws UsageError for an unknown field or value, or an operator's action that none of the designs has
  */
 export function checkPlans(path: string, scenario: Scenario, designs: readonly Topology[]): void {
-  // A user's design may read settings of any name.
-  const settings = designs.length > 0 && designs.every(isOurs) ? allSettings() : undefined;
+  // A model that declares no settings may read any, and the ledger shows whether it does.
+  const settings = designs.length > 0 && designs.every(declaresSettings) ? listDeclaredSettings(designs) : undefined;
   for (const plan of firstPlans(scenario, designs[0]?.id ?? "single")) {
     const [problem] = [
       ...shapeProblems(plan).map(planProblemText),
-      ...(settings === undefined ? [] : misspeltFields(`${path}: cluster.settings`, plan.cluster.settings, settings)),
+      ...(settings === undefined ? [] : describeUnknownSettings(plan, settings)),
     ];
     if (problem !== undefined) {
       const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: problem });
@@ -64,8 +64,16 @@ export function checkActions(
   }
 }
 
-function isOurs({ id }: Topology): boolean {
-  return topologies.has(withoutChanges(id));
+function declaresSettings({ id, settings }: Topology): boolean {
+  return settings !== undefined || topologies.has(withoutChanges(id));
+}
+
+function describeUnknownSettings({ cluster }: Plan, known: readonly string[]): Sentence[] {
+  const unknown = Object.keys(cluster.settings ?? {}).filter((name) => !known.includes(name));
+  return unknown.map((name) => {
+    const [meant] = similarNames(name, known);
+    return meant === undefined ? text("setting-undeclared", { name }) : text("setting-misspelt", { name, meant });
+  });
 }
 
 function actionsOf({ actions }: Topology): string[] {

@@ -1,7 +1,8 @@
 import type { Message } from "../host/text/message.ts";
 import { judgeCounts } from "../runs/results/agreement.ts";
-import { DataTally, type CountedData } from "../runs/results/data-tally.ts";
+import { DataTally, withoutSafeRuns, type CountedData } from "../runs/results/data-tally.ts";
 import { UNJUDGED } from "../runs/judge/data-outcome.ts";
+import { findOpenRows, type LedgerRow } from "../runs/results/ledger.ts";
 import { MarksTally } from "../runs/marks.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { SeedSample } from "../runs/metrics/resampling.ts";
@@ -73,6 +74,11 @@ export class EntryRecord {
     if (subject.sampled !== undefined) this.samples = [];
   }
 
+  /** What its runs have owed and done so far. */
+  get ledger(): readonly LedgerRow[] {
+    return this.tally.counts.tested?.ledger ?? [];
+  }
+
   /** @returns whether the run was unexpected */
   add(run: EntryRun): boolean {
     this.tally.add(run);
@@ -133,14 +139,16 @@ export class EntryRecord {
     const { counts } = this.tally;
     const { findings, faults } = counts;
     const { metrics } = this.metrics;
-    const data = this.data.summary;
+    const { summary } = this.data;
+    // A part keeps its states, because another part may close the open rows.
+    const data = whole && summary && findOpenRows(this.ledger).length > 0 ? withoutSafeRuns(summary) : summary;
     const marks = this.marks.counts;
     const judged = judgeCounts(counts, {
       expectation,
       firstSeed,
       whole,
       isCase: file !== null,
-      data,
+      data: summary,
       shown: (metric) => metrics.find(({ name }) => name === metric)?.shown ?? 0,
     });
     const { retest, lastWrites, staleAfterFaults } = this;

@@ -72,6 +72,7 @@ const tested = v.strictObject({
   storage: v.exactOptional(rows({ name: v.string(), count })),
   outsideDisk: v.exactOptional(rows({ folder: v.string(), has: v.picklist(["data", "growth"]), count })),
   goals: v.exactOptional(rows({ kind: v.picklist(GOAL_KINDS), name: v.string(), count })),
+  writes: v.exactOptional(v.strictObject({ acknowledged: count, readBack: count })),
   ledger: v.exactOptional(rows(ledgerRow.entries)),
   builds: v.exactOptional(
     v.strictObject({ upgrades: count, rollbacks: count, upgradesWithCleanup: count, rollbacksAfterCleanup: count }),

@@ -27,6 +27,7 @@ export const ledgerRow = v.strictObject({
   kind: v.picklist(LEDGER_KINDS),
   name: v.string(),
   of: v.exactOptional(v.string()),
+  times: v.exactOptional(count),
   done: v.boolean(),
 });
 
@@ -62,7 +63,12 @@ export const problem = v.variant("kind", [
     reason: v.exactOptional(missReason),
     lacks: v.exactOptional(v.string()),
   }),
-  v.strictObject({ kind: v.literal("not-done"), row: ledgerRow }),
+  v.strictObject({
+    kind: v.literal("not-done"),
+    row: ledgerRow,
+    reason: v.exactOptional(missReason),
+    lacks: v.exactOptional(v.string()),
+  }),
   v.strictObject({ kind: v.literal("situation-missing"), metric: v.string(), runs: count, needed: count }),
   v.strictObject({ kind: v.literal("too-many-excused"), excused: count, seeds: count }),
   v.strictObject({ kind: v.literal("unknown-verdicts"), runs: count }),

@@ -8,8 +8,9 @@ import type { StepLog } from "../sim/step-log.ts";
 import { ObservedTrace, type RetainedTrace, type TraceSink } from "../sim/trace.ts";
 import type { ProgramRun } from "../topologies/definition/compiled-program.ts";
 import type { StepInvariant } from "../topologies/definition/step-invariant.ts";
-import type { ClusterConfig, NodeState, Topology } from "../topologies/definition/topology.ts";
+import type { ClusterConfig, ClusterSettings, NodeState, Topology } from "../topologies/definition/topology.ts";
 import type { Cluster } from "./cluster.ts";
+import { scheduleRollback } from "./controls/rollback.ts";
 import { CopyWatch, type Copy } from "./copies/copy-watch.ts";
 import type { FollowUpPace } from "./copies/follow-up.ts";
 import { GUARD } from "./design-guard.ts";
@@ -78,6 +79,10 @@ export interface SimulatePlanOptions {
   readonly answersOnly?: boolean;
   /** Watches the clients' values on the nodes' disks, so that the report can plan follow-ups at this pace. */
   readonly followUps?: FollowUpPace | undefined;
+  /** Makes the run a positive control: at this true time, all storage is rolled back. */
+  readonly rollBackAt?: number | undefined;
+  /** Called whenever a user's model reads a setting of the plan. */
+  readonly onSettingRead?: ((name: string) => void) | undefined;
   /** Leaves out every check that repeats the run, because a debugger would stop in each repetition. */
   readonly runsOnce?: boolean;
   /** Ends the run at the first broken invariant, for a caller that only asks whether there is any finding. */
@@ -141,9 +146,23 @@ export function simulatePlan(
   if (guard === undefined) return simulateOnce(topology, plan, options, program);
   // A user's design may change its configuration, which must reach neither the plan nor a later run.
   const { engine, settings } = plan.cluster;
-  const cluster = { ...plan.cluster, engine: { ...engine }, ...(settings && { settings: { ...settings } }) };
+  const cluster = {
+    ...plan.cluster,
+    engine: { ...engine },
+    ...(settings && { settings: watchReads({ ...settings }, options) }),
+  };
   const simulate: SimulateWith = (given) => simulateOnce(topology, { ...plan, cluster }, given, undefined);
   return guard.supervise(simulate, options, cluster);
+}
+
+function watchReads(settings: ClusterSettings, { onSettingRead }: SimulatePlanOptions): ClusterSettings {
+  if (onSettingRead === undefined) return settings;
+  return new Proxy(settings, {
+    get(target, name): unknown {
+      onSettingRead(String(name));
+      return Reflect.get(target, name);
+    },
+  });
 }
 
 async function simulateOnce(
@@ -167,12 +186,14 @@ async function simulateOnce(
   const isCutShort = (): boolean =>
     options.untilBroken === true && invariants.broken.length > 0 && plan.unbounded !== true;
   const isEnded = options.observe?.(kernel);
+  const rollBack = options.rollBackAt === undefined ? undefined : scheduleRollback(world, options.rollBackAt);
   const result = await simulation.run({
     drain: options.drain,
     until: () => {
       options.onEvent?.(kernel.event);
       const host = kernel.current?.incarnation.host;
       cluster.stepped(kernel.current);
+      rollBack?.();
       storage.stepped(host);
       copies?.stepped();
       invariants.stepped(host, kernel.now, inspect);

@@ -78,9 +78,11 @@ export type { ClientsOptions, Range, ReadRole } from "./workloads/draw.ts";
 export { keyChooser, type KeyChooser, type KeyDistribution } from "./workloads/key-chooser.ts";
 export { listAppendClients, type ListAppendOptions } from "./workloads/list-append.ts";
 export {
+  canaryClient,
   reader,
   registerClients,
   writer,
+  type CanaryOptions,
   type ReaderOptions,
   type RegisterOptions,
   type RegisterWeights,

@@ -1,4 +1,4 @@
-import { testedLines, type TestedCounts } from "../explain/describe-tested.ts";
+import { controlsLines, testedLines, type TestedCounts } from "../explain/describe-tested.ts";
 import { limitText, type Limit } from "../explain/describe-limits.ts";
 import { describeUpgrades } from "../explain/describe-upgrades.ts";
 import { summarizeTested } from "../explain/summarize-tested.ts";
@@ -40,6 +40,8 @@ export function printTested(out: Terminal, counts: TestedCounts, indent: string)
 /** Prints only the totals of {@link printTested}. */
 export function printTestedSummary(out: Terminal, counts: TestedCounts): void {
   printWrapped(out, `  ${summarizeTested(counts, out.language)}`, "    ", out.dim);
+  for (const { text } of counts.tested ? controlsLines(counts.tested, out.language) : [])
+    printWrapped(out, `  ${out.say("controls-summary", { text })}`, "    ", out.dim);
   const builds = counts.tested?.builds;
   if (builds === undefined) return;
   printWrapped(

@@ -86,6 +86,9 @@ export const WRITE_AND_READ: ScenarioFile = {
   summary: "one write and one read, without faults",
   plan: () => ({
     cluster: { replicas: 2 },
+    // The program of turmoil makes no final reads either.
+    healing: undefined,
+    onCall: undefined,
     clients: [
       {
         name: "client",

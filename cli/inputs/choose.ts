@@ -18,7 +18,10 @@ import { findTopology, isSameTopology } from "../../loading/find-topology.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { loadScenario } from "../../loading/load-scenario.ts";
-import { isDataFile, isScenarioModule } from "../../loading/scenario-word.ts";
+import { openLedger } from "../../loading/open-ledger.ts";
+import type { OwedRow } from "../../runs/results/named-rows.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { isDataFile, isScenarioFile, isScenarioModule } from "../../loading/scenario-word.ts";
 import { TRACE_OPTIONS, withTraceOptions } from "../../loading/trace-options.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { expandDesignName } from "../../scenarios/definition/short-names.ts";
@@ -34,6 +37,8 @@ export interface Choice {
   readonly word: string;
   readonly topology: string;
   readonly expectation: Expectation;
+  /** The rows with which the test of a user's scenario begins. */
+  readonly ledger?: readonly OwedRow[];
 }
 
 type Values = Readonly<Record<string, string | boolean | undefined>>;
@@ -89,16 +94,21 @@ export async function chooseAll(
   requireServer(command, word, scenario, given);
   const [first = "", ...others] = given.length === 0 ? scenario.expectations.keys() : given;
   const chosen = [first, ...others];
+  const designs: Topology[] = [];
   if (isScenarioModule(word)) {
     // A design that is not asked for need not be on this machine.
     const listed = [...scenario.expectations.keys()].filter(
       (each) => !isOwnDesign(each) || existsSync(withoutChanges(each)),
     );
-    const designs = [...new Set([...chosen, ...listed])];
-    for (const topology of designs) await loadTopology(topology);
-    checkPlans(word, scenario, designs.map(findTopology));
+    const ids = [...new Set([...chosen, ...listed])];
+    for (const topology of ids) await loadTopology(topology);
+    designs.push(...ids.map(findTopology));
+    checkPlans(word, scenario, designs);
   }
-  return [chooseTopology(scenario, word, first), ...others.map((each) => chooseTopology(scenario, word, each))];
+  const areDefaults = given.length === 0 && scenario.hasDefaultDesigns === true;
+  const ledger = isScenarioFile(word) && { ledger: openLedger(scenario, designs, areDefaults) };
+  const choose = (topology: string): Choice => ({ ...chooseTopology(scenario, word, topology), ...ledger });
+  return [choose(first), ...others.map(choose)];
 }
 
 /** @throws UsageError if a built-in scenario for real servers has no design, or one of the checklist has a model */

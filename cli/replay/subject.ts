@@ -71,10 +71,10 @@ export async function subjectOf(
     for (const note of notes) printNote(context.err, note);
     return { ...subject, hasOtherProgram: notes.length > 0 };
   }
-  const { scenario, topology: chosen, expectation } = await chooseAny(command, word, topology, values);
+  const { scenario, topology: chosen, expectation, ledger } = await chooseAny(command, word, topology, values);
   if (seed === undefined) throw new UsageError(text("error-which-seed", { command }), text("error-give-seed"));
   const plan = drawPlan(scenario, chosen, wholeNumber("seed", seed, 0, MAX_SEED));
-  return { plan, name: text("replay-seed", { seed }), expectation, scenarioWord: word };
+  return { plan, name: text("replay-seed", { seed }), expectation, scenarioWord: word, ledger };
 }
 
 /**

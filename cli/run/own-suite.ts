@@ -20,11 +20,11 @@ import type { RequestedMode, SuiteRequest } from "./suite-request.ts";
 /** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */
 const DEFAULT_SEEDS = 100;
 
-export function requestMode({ scenario, word, topology, expectation }: Choice, asked?: number): RequestedMode {
+export function requestMode({ scenario, word, topology, expectation, ledger }: Choice, asked?: number): RequestedMode {
   const wanted = asked ?? (scenario instanceof Sweep ? scenario.pass : undefined) ?? DEFAULT_SEEDS;
   // A violation that is expected within N seeds can be judged only if at least N seeds run.
   const seeds = Math.max(wanted, expectation.kind === "violates" ? expectation.withinSeeds : 0);
-  return { scenario, topology, expectation, seeds, asked, reference: scenarioReference(word) };
+  return { scenario, topology, expectation, seeds, asked, ledger, reference: scenarioReference(word) };
 }
 
 /**

@@ -18,6 +18,7 @@ import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { sweepModes } from "./sweep-modes.ts";
 import { sourcesOf } from "../../loading/sources.ts";
 import { plannedSeeds, seedsToRun, type SuiteRequest } from "./suite-request.ts";
@@ -156,7 +157,10 @@ export async function requestScenario(
   shard: Shard | undefined,
 ): Promise<SuiteRequest> {
   const [{ word }] = choices;
-  const modes = choices.map((choice) => requestMode(choice));
+  // Faultline's own tests show that its scenarios catch their controls on its designs, but not on those of users.
+  const modes = choices.map((choice) =>
+    requestMode({ ...(isOwnDesign(choice.topology) && { ledger: [] }), ...choice }),
+  );
   return {
     suite: undefined,
     modes,

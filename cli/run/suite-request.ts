@@ -5,6 +5,7 @@ import type { MarkNeeds } from "../../runs/marks.ts";
 import type { EntrySubject } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { TableDefinition } from "../../runs/results/comparison-table.ts";
+import type { OwedRow } from "../../runs/results/named-rows.ts";
 import { belongsTo, type Shard, type SuiteCase, type SuiteMode } from "../../runs/suite.ts";
 import type { KnownCase } from "../../hunt/known-cases.ts";
 
@@ -47,6 +48,8 @@ export interface RequestedMode extends SuiteMode {
   readonly reference: string;
   /** The seeds that a suite file asks for, which may be fewer than the mode needs. */
   readonly asked?: number | undefined;
+  /** The rows with which its test begins. Default: it keeps no ledger, and tries no positive control. */
+  readonly ledger?: readonly OwedRow[] | undefined;
 }
 
 /** Returns how many seeds this machine will run; Infinity if only a time limit ends the run. */

@@ -2,6 +2,7 @@ import type { Warning } from "../../host/warnings.ts";
 import type { ThreadCoverage } from "../../loading/function-coverage.ts";
 import type { FollowUpPace } from "../../runs/copies/follow-up.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
+import type { OwedRow } from "../../runs/results/named-rows.ts";
 import type { RunFailure } from "../../runs/simulate-plan.ts";
 import type { OperationTrace } from "../../scenarios/traces/trace-table.ts";
 import type { FromThread } from "./watched-thread.ts";
@@ -38,6 +39,8 @@ export interface SeedJob {
   readonly isRepetition?: boolean;
   /** See `RunPlanOptions`. */
   readonly followUps?: FollowUpPace | undefined;
+  /** See `RunPlanOptions`. */
+  readonly ledger?: readonly OwedRow[] | undefined;
   /** Run the seed twice more and report where the two runs diverge. */
   readonly compare?: boolean;
 }

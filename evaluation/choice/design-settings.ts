@@ -1,5 +1,6 @@
 import { objectStoreSettingsOf } from "../../topologies/object-store/settings.ts";
 import { raftSettingsOf } from "../../topologies/raft/group/settings.ts";
+import { MEMBER_SETTINGS } from "../../topologies/definition/members.ts";
 import { resolveSettings } from "../../topologies/definition/settings.ts";
 import { shardedSettingsOf } from "../../topologies/sharded/settings.ts";
 import { DEFAULT_SETTINGS } from "../../topologies/shared-disk/settings.ts";
@@ -33,6 +34,7 @@ export function knownSettings(design: string): string[] {
 
 /** Returns the names of the settings of all designs, of any type. */
 export function allSettings(): string[] {
-  // Every design's timeouts follow the round trip; see timeoutFor.
-  return [...new Set(["roundTrip", ...[...SETTINGS.values()].flatMap((settings) => Object.keys(settings()))])];
+  // Every design's timeouts follow the round trip; see timeoutFor. The other two serve measurements.
+  const common = ["roundTrip", "digest", "readFromFounders", ...Object.keys(MEMBER_SETTINGS)];
+  return [...new Set([...common, ...[...SETTINGS.values()].flatMap((settings) => Object.keys(settings()))])];
 }

@@ -7,25 +7,21 @@ import { dataResult, type DataResult } from "../../explain/data-result.ts";
 import { describeUpgrades } from "../../explain/describe-upgrades.ts";
 import type { HuntResult } from "../../hunt/hunt-result.ts";
 import { render } from "../../messages/render.ts";
-import { ENOUGH_PLANNED, judgeCounts } from "../../runs/results/agreement.ts";
+import type { ExpectationProblem } from "../../runs/results/agreement.ts";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { activationsOf, type FaultActivation } from "../../runs/faults/fault-report.ts";
-import { conclusionOf, type Gap } from "../../runs/results/gaps.ts";
+import { concludeData, conclusionOf, type Gap } from "../../runs/results/gaps.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan, PlanShapeError } from "../../runs/plans/plan-schema.ts";
 import type { Verdict } from "../../runs/judge/verdict.ts";
-import type { RunReport } from "../../runs/run.ts";
 import type { FindingKind, FindingName } from "../../runs/scenario.ts";
-import { planArbitrary as plansOf } from "../../runs/shrink/plan-arbitrary.ts";
-import { DataTally } from "../../runs/results/data-tally.ts";
-import { Tally } from "../../runs/results/tally.ts";
+import { listOwedRows, type OwedRow } from "../../runs/results/named-rows.ts";
 import type { ScenarioFile } from "../../scenarios/definition/complete-scenario.ts";
 import type { Design } from "../../topologies/definition/design.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { planProblemText } from "../../loading/plan-problem.ts";
-import { gapMessage, problemText } from "../../explain/describe-problem.ts";
+import { problemText } from "../../explain/describe-problem.ts";
 import { describeBriefly, describeFailure, type FailureOptions } from "./failure.ts";
 import { testCases, type CaseResult } from "./cases.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
@@ -39,7 +35,9 @@ import { fitScenario } from "../../scenarios/fitted.ts";
 import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { huntOnThisThread } from "./hunt.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
-import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { openLedger } from "../../loading/open-ledger.ts";
+import { openTestLedger, SeedTest } from "./seed-test.ts";
+import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 
 export type { DataResult, HarmResult } from "../../explain/data-result.ts";
 export type { FaultActivation } from "../../runs/faults/fault-report.ts";
@@ -199,26 +197,18 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   for (const [id, design] of designs) {
     checkOperations(scenario.name, scenario, design);
     const fitted = await fitScenario(scenario, design, () => surveyDesign(design, { drain: new NodeDrain() }));
-    const tally = new Tally();
-    const data = new DataTally();
+    const areDefaults = own === undefined && scenario.hasDefaultDesigns === true;
+    const test = new SeedTest(fitted, id, design, openTestLedger(scenario, id, [...designs.values()], areDefaults));
     let firstUndecided: string | undefined;
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
-      const plan = drawPlan(fitted, id, seed);
-      const report = await runQuickly(design, plan);
+      const { plan, report } = await test.run(seed);
       if (report.verdict === "violated" || report.verdict === "failed")
         throw new FaultlineError((await describeFailure({ design, scenarioWord, plan, report }, options))());
-      tally.add({ ...report, seed, faults: activationsOf(report.faults) });
-      data.add(seed, report.fingerprint, report.data);
       const [reason] = report.undecided;
       firstUndecided ??= reason && `seed ${seed}: ${render(reason)}`;
     }
-    const { problems } = judgeCounts(tally.counts, {
-      expectation: { kind: "holds" },
-      firstSeed,
-      whole: true,
-      data: data.summary,
-    });
-    const builds = tally.counts.tested?.builds;
+    const { problems } = test;
+    const builds = test.tested?.builds;
     // A pass has no result in which it could say how much of the upgrade it has tested.
     if (builds !== undefined) console.info(`${scenario.name}: ${describeUpgrades(builds, "en")}`);
     if (problems.length === 0) continue;
@@ -308,7 +298,7 @@ async function judgePlan(plan: Plan, options: PlanOptions): Promise<PlanResult> 
   const design = await designNamed(id).catch(withHints);
   const origin = originOf(plan);
   const checked = { ...(origin === undefined ? checkedPlan(plan) : plan), topology: id };
-  const report = await runQuickly(design, checked);
+  const report = await runQuickly(design, checked, { ledger: origin ? undefined : openLedgerOfPlan(checked, design) });
   if (origin !== undefined && (report.verdict === "violated" || report.verdict === "failed")) {
     // A story costs several runs, so build it only for plans that fast-check is likely to report: the minimal plan, and
     // the first failing plan, in case shrinking is off.
@@ -321,11 +311,12 @@ async function judgePlan(plan: Plan, options: PlanOptions): Promise<PlanResult> 
     Object.defineProperty(plan, fc.toStringMethod, { value: () => `\n${describe()}\n`, configurable: true });
   }
   const { gaps } = conclusionOf(report);
-  const isEmpty = origin === undefined ? gaps.length > 0 : hasTestedNothing(origin, gaps, report);
-  const remarks = [...report.undecided, ...gaps.map(gapMessage)].map((message) => render(message));
+  const problems = origin && report.verdict === "holds" ? await findProblemsOfSearch(origin, gaps, id, design) : gaps;
+  const reasons = new Set([...gaps, ...problems].map((problem) => problemText(problem)));
+  const remarks = [...report.undecided.map((message) => render(message)), ...reasons];
   return {
-    data: dataResult(report.data, "en"),
-    verdict: isEmpty ? "unknown" : report.verdict,
+    data: dataResult(concludeData(report, problems), "en"),
+    verdict: problems.length > 0 ? "unknown" : report.verdict,
     findings: report.findings.map(({ kind, message }) => ({ kind, text: render(message) })),
     remarks: report.failure === undefined ? remarks : [report.failure.message],
     faults: activationsOf(report.faults),
@@ -346,21 +337,25 @@ function checkedPlan(plan: Plan): Plan {
   }
 }
 
-/** Whether a plan of fast-check is to count as undecided. */
-function hasTestedNothing({ kind, search }: PlanOrigin, gaps: readonly Gap[], report: RunReport): boolean {
+/** Returns the rows that a plan owes if it is a whole test. Faultline's own tests try the controls of its scenarios. */
+function openLedgerOfPlan({ scenario, faults, clients, cluster }: Plan, design: Topology): OwedRow[] | undefined {
+  if (scenarios.has(scenario)) return undefined;
+  const stated = { faults, clients, settings: Object.keys(cluster.settings ?? {}) };
+  return openLedger({ listOwed: () => listOwedRows([stated]) }, [design]);
+}
+
+/** Returns why a plan of fast-check is to count as undecided. */
+async function findProblemsOfSearch(
+  { kind, search }: PlanOrigin,
+  gaps: readonly Gap[],
+  id: string,
+  design: Topology,
+): Promise<readonly ExpectationProblem[]> {
   // Shrunk plans are exempt: if an empty plan failed the property, every failure would shrink to the empty plan.
-  if (kind !== "drawn") return false;
-  const { faults, data } = search;
-  faults.hasStruck ||= activationsOf(report.faults).some(({ fired }) => fired > 0);
-  for (const gap of gaps) if (gap.kind === "fault-never-fired") faults.missed += gap.planned;
-  // In a few plans, all faults may miss by chance. That is an error only once many have missed and none has struck.
-  const isChance = faults.hasStruck || faults.missed < ENOUGH_PLANNED;
-  // The same holds for plans that leave the data untested.
-  data.wasTested ||= report.data.state !== "untested";
-  const isUntestedByChance = data.wasTested || ++data.untested < ENOUGH_PLANNED;
-  return gaps.some(
-    ({ kind }) => !(kind === "fault-never-fired" ? isChance : kind === "data-untested" && isUntestedByChance),
-  );
+  if (kind !== "drawn") return [];
+  // In one plan, all faults or reads may miss by chance, so those gaps count only if the whole scenario has them.
+  const own = gaps.filter((gap) => gap.kind !== "fault-never-fired" && gap.kind !== "data-untested");
+  return own.length > 0 ? own : search.findBlindness(id, design);
 }
 
 /**
@@ -381,7 +376,7 @@ export function planArbitrary(
     if (typeof given !== "string") checkPlans(scenario.name, scenario, []);
     const id = registered(topology);
     const design = ownDesignNamed(id) ?? topologyNamed(id);
-    return new KnownPlans(plansOf(design === undefined ? scenario : fitToDesign(scenario, design), id), options);
+    return new KnownPlans(design === undefined ? scenario : fitToDesign(scenario, design), id, options);
   } catch (error) {
     return withHints(error);
   }

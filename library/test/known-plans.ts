@@ -1,16 +1,19 @@
 import * as fc from "fast-check";
 import type { Plan } from "../../runs/plans/plan.ts";
-import { streamOf } from "../../runs/shrink/plan-arbitrary.ts";
+import { ENOUGH_PLANNED, type ExpectationProblem } from "../../runs/results/agreement.ts";
+import { isGap } from "../../runs/results/gaps.ts";
+import type { Scenario } from "../../runs/scenario.ts";
+import { planArbitrary, streamOf } from "../../runs/shrink/plan-arbitrary.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 import type { FailureOptions } from "./failure.ts";
+import { openTestLedger, SeedTest } from "./seed-test.ts";
 
 /** What a drawn plan shares with all that fast-check has shrunk from it. */
 interface Search {
   readonly options: FailureOptions;
   hasFailed: boolean;
-  /** The faults of all plans that the arbitrary has drawn so far. */
-  readonly faults: { missed: number; hasStruck: boolean };
-  /** Whether those plans have tested the data. */
-  readonly data: { untested: number; wasTested: boolean };
+  /** Returns why the plans of the arbitrary cannot test a design; nothing if they can. */
+  readonly findBlindness: (id: string, design: Topology) => Promise<readonly ExpectationProblem[]>;
 }
 
 export interface PlanOrigin {
@@ -34,12 +37,13 @@ export function originOf(plan: Plan): PlanOrigin | undefined {
 export class KnownPlans extends fc.Arbitrary<Plan> {
   private readonly plans: fc.Arbitrary<Plan>;
   private readonly options: FailureOptions;
-  private readonly faults = { missed: 0, hasStruck: false };
-  private readonly data = { untested: 0, wasTested: false };
+  private readonly scenario: Scenario;
+  private readonly blindness = new Map<Topology, Promise<readonly ExpectationProblem[]>>();
 
-  constructor(plans: fc.Arbitrary<Plan>, options: FailureOptions) {
+  constructor(scenario: Scenario, id: string, options: FailureOptions) {
     super();
-    this.plans = plans;
+    this.scenario = scenario;
+    this.plans = planArbitrary(scenario, id);
     this.options = options;
   }
 
@@ -63,8 +67,31 @@ export class KnownPlans extends fc.Arbitrary<Plan> {
   }
 
   private beginSearch(): Search {
-    return { options: this.options, hasFailed: false, faults: this.faults, data: this.data };
+    const findBlindness: Search["findBlindness"] = (id, design) => {
+      const found = this.blindness.get(design) ?? findBlindnessOf(this.scenario, id, design);
+      this.blindness.set(design, found);
+      return found;
+    };
+    return { options: this.options, hasFailed: false, findBlindness };
   }
+}
+
+/**
+ * One plan may miss a fault or a control by chance, and fast-check does not say which plan is its last. So seeds of the
+ * same scenario run until they would pass as a test, or until one of them fails.
+ */
+async function findBlindnessOf(
+  scenario: Scenario,
+  id: string,
+  design: Topology,
+): Promise<readonly ExpectationProblem[]> {
+  const test = new SeedTest(scenario, id, design, openTestLedger(scenario, id, [design]));
+  const listGaps = (): ExpectationProblem[] => test.problems.filter(isGap);
+  for (let seed = 1; seed <= ENOUGH_PLANNED; seed++) {
+    const { report } = await test.run(seed);
+    if (report.verdict === "violated" || (report.verdict === "holds" && listGaps().length === 0)) return [];
+  }
+  return listGaps();
 }
 
 function remember(plan: fc.Value<Plan>, origin: PlanOrigin): fc.Value<Plan> {

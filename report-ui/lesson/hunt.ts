@@ -75,7 +75,8 @@ async function trySeed(engine: Engine, lesson: Lesson, seed: number): Promise<Hu
 
 /** The run of a lesson's plan with a seed, on its own or another design. */
 export function subjectOf({ id, run }: Lesson, topology: string, seed: number): ToEngineRoom["subject"] {
-  return run.scenario === undefined
-    ? { name: id, draft: run.plan ?? {}, topology, seed }
-    : { scenario: run.scenario, topology, seed };
+  if (run.scenario !== undefined) return { scenario: run.scenario, topology, seed };
+  // Without faults, final reads would only add steps that the slides do not explain.
+  const ending = (run.plan?.faults ?? []).length === 0 && { healing: undefined, onCall: undefined };
+  return { name: id, draft: { ...ending, ...run.plan }, topology, seed };
 }

@@ -95,6 +95,18 @@ export class DataTally {
   }
 }
 
+/** Counts the safe runs as untested, for a test that has not shown that it could have failed. */
+export function withoutSafeRuns({ states, harms }: DataSummary): DataSummary | undefined {
+  const doubt = ({ ofWorkload: _, ...row }: StateCount): StateCount => ({
+    ...row,
+    state: "untested",
+    reason: "undecided",
+  });
+  const tally = new DataTally();
+  tally.merge({ states: states.map((row) => (row.state === "safe" ? doubt(row) : row)), harms });
+  return tally.summary;
+}
+
 function rankOf({ state, reason = "undecided" }: StateCount): number {
   return DATA_STATES.indexOf(state) * UNTESTED_REASONS.length + UNTESTED_REASONS.indexOf(reason);
 }

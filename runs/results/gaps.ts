@@ -5,12 +5,12 @@
 
 import type { ModePromise } from "../../topologies/definition/promises.ts";
 import { activationsOf } from "../faults/fault-report.ts";
-import type { DataOutcome, UntestedReason } from "../judge/data-outcome.ts";
+import { UNJUDGED, type DataOutcome, type UntestedReason } from "../judge/data-outcome.ts";
 import { propertiesOf, UNORDERED } from "../judge/finding-table.ts";
 import type { Verdict } from "../judge/verdict.ts";
 import type { RunReport } from "../run.ts";
 import type { FindingKind } from "../scenario.ts";
-import { findOpenRows, type LedgerRow } from "./ledger.ts";
+import { findOpenRows, type LedgerKind, type LedgerRow } from "./ledger.ts";
 import type { Counts } from "./tally.ts";
 import {
   findOutsideFolders,
@@ -53,8 +53,8 @@ export type Gap =
       readonly reason?: MissReason;
       readonly lacks?: string;
     }
-  /** A row of the ledger is open. */
-  | { readonly kind: "not-done"; readonly row: LedgerRow };
+  /** A row of the ledger is open. That of a fault says why most faults of its class had no effect. */
+  | { readonly kind: "not-done"; readonly row: LedgerRow; readonly reason?: MissReason; readonly lacks?: string };
 
 const GAP_KINDS: ReadonlySet<string> = new Set<Gap["kind"]>([
   "nothing-succeeded",
@@ -84,6 +84,9 @@ const NOT_ABOUT_DATA: ReadonlySet<string> = new Set<ModePromise["property"]>([
   "messages-understood",
 ]);
 
+/** If runs tested nothing, these rows are open for the same reason, and only that reason is reported. */
+const FOLLOW_FROM_BLINDNESS: ReadonlySet<LedgerKind> = new Set(["control", "fault", "operation"]);
+
 /**
  * Returns why runs tested nothing; an empty list if they did.
  *
@@ -93,8 +96,22 @@ export function gapsOf(
   counts: Pick<Counts, "faults" | "tested">,
   states: readonly Pick<DataOutcome, "state" | "reason">[] = [],
 ): Gap[] {
-  const open = findOpenRows(counts.tested?.ledger).map((row): Gap => ({ kind: "not-done", row }));
-  return [...findBlindness(counts, states), ...open];
+  const { ledger, missedFaults = [] } = counts.tested ?? {};
+  const blindness = findBlindness(counts, states);
+  const open = findOpenRows(ledger).filter(({ kind }) => blindness.length === 0 || !FOLLOW_FROM_BLINDNESS.has(kind));
+  const explain = (row: LedgerRow): Gap => {
+    const miss = missesByClass(missedFaults).find((each) => row.kind === "fault" && each.class === row.name);
+    return { kind: "not-done", row, ...(miss && { reason: miss.reason, lacks: miss.lacks }) };
+  };
+  return [...blindness, ...open.map(explain)];
+}
+
+/** Returns what happened to the data of a run that is a whole test. It is not safe while anything is open. */
+export function concludeData(
+  { data, tested }: Pick<RunReport, "data" | "tested">,
+  open: readonly unknown[] = findOpenRows(tested.ledger),
+): DataOutcome {
+  return data.state === "safe" && open.length > 0 ? UNJUDGED : data;
 }
 
 function findBlindness(

@@ -35,6 +35,8 @@ export interface LedgerRow {
   readonly name: string;
   /** Tells rows of one name apart: the promise that a control must break, or the target of a fault. */
   readonly of?: string;
+  /** How often a fault must be injected in one run. Default 1. */
+  readonly times?: number;
   /**
    * Whether it has happened in at least one run. A count would depend on the number of workers, because a control is
    * tried only until it has been caught.

@@ -7,6 +7,7 @@ import { MAX_ASSERTIONS, type Assertion } from "../../topologies/definition/asse
 import { isConflict } from "../../topologies/operations/conflict.ts";
 import { addUpgradeCounts, type UpgradeCount } from "../faults/upgrade-count.ts";
 import { sumLedger, type LedgerRow } from "./ledger.ts";
+import type { WriteCount } from "./read-back.ts";
 
 /**
  * - `judged`: a checker compared it with the run, or the run broke it.
@@ -174,6 +175,8 @@ export interface Tested {
   readonly builds?: UpgradeCount;
   /** What the test owes. Missing for built-in scenarios on built-in designs, whose controls run in the project's own tests. */
   readonly ledger?: readonly LedgerRow[];
+  /** Present if the runs kept a ledger. */
+  readonly writes?: WriteCount;
 }
 
 /** The evidence of a run that was not judged. */
@@ -259,7 +262,6 @@ export function addTested(one: Tested, other: Tested): Tested {
     addAssertionCounts,
   ).slice(0, MAX_ASSERTIONS);
   const builds = addUpgradeCounts(one.builds, other.builds);
-  const ledger = sumLedger([...(one.ledger ?? []), ...(other.ledger ?? [])]);
   const writtenAt = [...new Set([...(one.writtenAt ?? []), ...(other.writtenAt ?? [])])].sort();
   const goals = summed(
     [...(one.goals ?? []), ...(other.goals ?? [])],
@@ -304,13 +306,20 @@ export function addTested(one: Tested, other: Tested): Tested {
     ...(goals.length === 0 ? {} : { goals }),
     ...(assertions.length === 0 ? {} : { assertions }),
     ...(builds && { builds }),
-    ...(ledger.length === 0 ? {} : { ledger }),
+    ...addLedgers(one, other),
   };
 }
 
 function addAllowedFaults(...all: readonly Tested[]): Pick<Tested, "allowedFaults"> {
   const counts = all.flatMap(({ allowedFaults }) => allowedFaults ?? []);
   return counts.length === 0 ? {} : { allowedFaults: total(counts, (count) => count) };
+}
+
+function addLedgers(...all: readonly Tested[]): Pick<Tested, "ledger" | "writes"> {
+  const ledger = sumLedger(all.flatMap((each) => each.ledger ?? []));
+  const counts = all.flatMap(({ writes }) => writes ?? []);
+  const [acknowledged, readBack] = [total(counts, (each) => each.acknowledged), total(counts, (each) => each.readBack)];
+  return { ...(ledger.length > 0 && { ledger }), ...(acknowledged > 0 && { writes: { acknowledged, readBack } }) };
 }
 
 /** Several places may share an id. Which of them is kept must not depend on the order of runs. */

@@ -6,12 +6,14 @@ import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.
 import { FAULTS } from "../../runs/faults/fault-table.ts";
 import type { ClientPlan, HealingPlan, Plan } from "../../runs/plans/plan.ts";
 import { MAX_FAULTS } from "../../runs/plans/plan-schema.ts";
+import { listOwedRows, type StatedPlan } from "../../runs/results/named-rows.ts";
 import type { DrawnPlan, Expectation, FindingKind, Scenario } from "../../runs/scenario.ts";
+import { NamedStream } from "../../sim/random.ts";
 import type { FaultKind } from "../../topologies/definition/fault-model.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";
 import { drawCluster } from "./drawn-cluster.ts";
 import { machines } from "./machines.ts";
-import { registerClients } from "../workloads/register.ts";
+import { canaryClient, registerClients } from "../workloads/register.ts";
 import { checkSize } from "../workloads/sizes.ts";
 import { expandDesignName } from "./short-names.ts";
 
@@ -51,11 +53,15 @@ export type ExpectationDraft =
     };
 
 /** A plan of which every part has a default. */
-export type PlanDraft = Partial<Omit<DrawnPlan, "cluster" | "disks" | "mount" | "faults">> & {
+export type PlanDraft = Partial<Omit<DrawnPlan, "cluster" | "disks" | "mount" | "faults" | "healing" | "onCall">> & {
   readonly cluster?: Partial<Plan["cluster"]>;
   readonly disks?: Partial<Plan["disks"]>;
   readonly mount?: Partial<Plan["mount"]>;
   readonly faults?: readonly FaultDraft[];
+  /** With `undefined`, a run ends without a healing and without final reads. */
+  readonly healing?: Partial<HealingPlan> | undefined;
+  /** With `undefined`, no operator is on call. */
+  readonly onCall?: Plan["onCall"] | undefined;
 };
 
 /** A fault; most need only their kind. */
@@ -77,8 +83,11 @@ const STEPS = 30;
 const LATEST: Duration = 150 * MILLISECOND;
 const LONGEST: Duration = 500 * MILLISECOND;
 
-/** A plan with all of these fields counts as complete. */
-const WHOLE = ["cluster", "disks", "network", "mount", "clients", "limit"] as const;
+/** The keys of the default canary. A loss counts as total only if four keys have lost their values. */
+const CANARY_KEYS = 4;
+
+/** How many plans are drawn to find what a scenario names. A fault that chance adds is hardly ever in all of them. */
+const SAMPLES = 16;
 
 /** Fills in the defaults of a user's scenario. Given fields are left unchanged, even if they are invalid. */
 export function completeScenario(file: ScenarioFile, name = "scenario"): Scenario {
@@ -89,6 +98,8 @@ export function completeScenario(file: ScenarioFile, name = "scenario"): Scenari
     claims: file.claims ?? [],
     expectations: new Map(expectationsOf(file.expectations)),
     plan: (random) => completePlan(planOf(file, random), random),
+    listOwed: () => listOwedRows(Array.from({ length: SAMPLES }, (_, sample) => drawStated(file, sample)).flat()),
+    ...(file.expectations === undefined && { hasDefaultDesigns: true }),
     ...(file.drawsSettings === true && { drawsSettings: true }),
     // Call `illustrate` as a method, because it may use private state of the user's object.
     ...(illustrate === undefined ? {} : { illustrate: (trace) => illustrate.call(file, trace) }),
@@ -98,6 +109,19 @@ export function completeScenario(file: ScenarioFile, name = "scenario"): Scenari
 function planOf(file: ScenarioFile, random: (purpose: string) => RandomStream): PlanDraft {
   // Call it as a method, because it may use private state.
   return typeof file.plan === "function" ? file.plan(random) : (file.plan ?? {});
+}
+
+/** Returns nothing if the scenario throws, which is left to the run of a seed to report. */
+function drawStated(file: ScenarioFile, sample: number): StatedPlan[] {
+  const random = (purpose: string): RandomStream => new NamedStream(`${sample}/stated/${purpose}`);
+  try {
+    const { faults = [], clients = [], cluster } = planOf(file, random);
+    // The faults that state no time all get the same, because their author has listed each of them.
+    const planned = faults.map((each) => completeFault({ at: 0, ...each }, random("fault")));
+    return [{ faults: planned, clients, settings: Object.keys(cluster?.settings ?? {}) }];
+  } catch {
+    return [];
+  }
 }
 
 function expectationsOf(given: ScenarioFile["expectations"] = DESIGNS): [string, Expectation][] {
@@ -116,31 +140,27 @@ function expectationOf(draft: ExpectationDraft): Expectation {
 }
 
 function completePlan(draft: PlanDraft, random: (purpose: string) => RandomStream): DrawnPlan {
-  const { cluster, disks, mount, faults: given = [], ...rest } = draft;
+  const { cluster, disks, mount, faults: given = [], healing, onCall, ...rest } = draft;
   if (Array.isArray(given)) checkSize("faults.length", given.length, MAX_FAULTS);
   // Leave anything but a list to the check of the plan, which says what is wrong with it.
   const faults = Array.isArray(given)
     ? (given as readonly FaultDraft[]).map((each, at) => completeFault(each, random(`fault-${at}`)))
     : (given as readonly PlannedFault[]);
   const measures = draft.load !== undefined;
-  const last = Array.isArray(given) ? Math.max(0, ...faults.map(endOf)) : 0;
-  const clients = draft.clients ?? (measures ? [] : defaultClients(random("clients"), Math.max(BUSY, last)));
+  const timed = Array.isArray(given) ? faults.filter(hasTimes) : [];
+  const clients = draft.clients ?? (measures ? [] : defaultClients(random("clients"), timed));
   // Tiny limits make flushes and compactions frequent, which finds more bugs but would spoil measurements.
   const { engine } = measures ? { engine: {} } : drawCluster(random("cluster")).cluster;
   const hardware = machines("ssd");
-  // A complete plan runs exactly as written, so only an incomplete plan with faults gets an operator and healing.
-  const struck = faults.length > 0 && WHOLE.some((field) => !(field in draft));
-  const usualHealing = { after: 3 * last + CLIENT_TIMEOUT, core: 0 };
-  // A file in JavaScript may turn the healing off with `healing: undefined`.
-  const healing = ("healing" in rest ? rest.healing : usualHealing) as HealingPlan | undefined;
+  const defaultHealing: HealingPlan = { after: 3 * endOf(timed) + CLIENT_TIMEOUT, core: 0, awaitsFaults: true };
+  const isOff = (field: keyof PlanDraft): boolean => field in draft && draft[field] === undefined;
   return {
     ...hardware,
     limit: DEFAULT_LIMIT,
-    // A design that needs a person to promote a replica would otherwise never recover.
-    ...(struck && { onCall: { reaction: 200 * MILLISECOND } }),
+    // A design that needs an operator to promote a replica would otherwise never recover.
+    ...(!isOff("onCall") && { onCall: onCall ?? { reaction: 200 * MILLISECOND } }),
     ...rest,
-    ...(struck &&
-      healing !== undefined && { healing: filled<HealingPlan>({ ...healing, awaitsFaults: true }, healing) }),
+    ...(!isOff("healing") && { healing: filled(defaultHealing, healing) }),
     cluster: filled({ replicas: 2, engine }, cluster),
     disks: filled(hardware.disks, disks),
     mount: filled(hardware.mount, mount),
@@ -149,9 +169,14 @@ function completePlan(draft: PlanDraft, random: (purpose: string) => RandomStrea
   };
 }
 
-/** Returns when a fault ends. Leaves a time that is no number, such as "500ms", to the check of the plan. */
-function endOf({ at, lasts }: PlannedFault): Duration {
-  return Number.isFinite(at) && Number.isFinite(lasts) ? at + lasts : 0;
+/** A time that is no number, such as "500ms", is left to the check of the plan. */
+function hasTimes({ at, lasts }: PlannedFault): boolean {
+  return Number.isFinite(at) && Number.isFinite(lasts);
+}
+
+/** Returns when all of some faults are over. */
+function endOf(faults: readonly PlannedFault[]): Duration {
+  return Math.max(0, ...faults.map(({ at, lasts }) => at + lasts));
 }
 
 /** Merges an object with its defaults. Any other value is returned unchanged, so that plan validation reports it. */
@@ -160,9 +185,11 @@ function filled<Whole extends object>(defaults: Whole, given: Partial<Whole> | u
   return typeof given === "object" ? { ...defaults, ...given } : given;
 }
 
-/** Clients that read and write a few registers until all faults are over. */
-function defaultClients(random: RandomStream, busy: Duration): ClientPlan[] {
-  return registerClients(random, {
+/** Clients that read and write a few registers until all faults are over, and a canary that ends before the last fault. */
+function defaultClients(random: RandomStream, faults: readonly PlannedFault[]): ClientPlan[] {
+  const busy = Math.max(BUSY, endOf(faults));
+  const canary = canaryClient({ keys: CANARY_KEYS, span: Math.max(0, ...faults.map(({ at }) => at)) });
+  const others = registerClients(random, {
     clients: 3,
     keys: 4,
     steps: STEPS,
@@ -171,6 +198,7 @@ function defaultClients(random: RandomStream, busy: Duration): ClientPlan[] {
     readFrom: "primary",
     weights: { read: 4, write: 4, delete: 1 },
   });
+  return [...others, canary];
 }
 
 function completeFault(draft: FaultDraft, random: RandomStream): PlannedFault {

@@ -46,6 +46,28 @@ export function writer(name: string, random: RandomStream, options: WriterOption
   return { name, workload: "register", steps };
 }
 
+/** Options for {@link canaryClient}. */
+export interface CanaryOptions {
+  readonly keys: number;
+  /** The time over which its writes are spread, in nanoseconds. The first comes at once. */
+  readonly span: Duration;
+}
+
+/**
+ * Creates a client that writes each of its own keys once. No overwrite can hide the loss of such a write, so the final
+ * reads show it.
+ */
+export function canaryClient(options: CanaryOptions): ClientPlan {
+  checkKeys("canaryClient", options, { keys: 0, span: 0 });
+  const { keys, span } = options;
+  checkSteps({ clients: 1, steps: keys });
+  const steps = Array.from({ length: keys }, (_, place): ClientStep => {
+    const key = `canary-${place + 1}`;
+    return { wait: place === 0 ? 0 : Math.floor(span / keys), operation: { op: "write", key, value: key, bytes: 16 } };
+  });
+  return { name: "canary", workload: "register", steps };
+}
+
 /** Options for {@link reader}. */
 export interface ReaderOptions {
   readonly keys: number;

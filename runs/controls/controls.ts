@@ -1,0 +1,130 @@
+/**
+ * Positive controls. A run that breaks no promise is sabotaged, and its checks must then object. If they never do, the
+ * test would also have passed a store that does such harm by itself. Each control is a row of the ledger.
+ */
+import type { HistoryValue } from "../../checkers/history.ts";
+import type { ModePromise } from "../../topologies/definition/promises.ts";
+import type { RecordedOperation } from "../clients/operation-log.ts";
+import { guardOf } from "../design-guard.ts";
+import { definitionOf } from "../faults/fault-table.ts";
+import type { Evidence } from "../judge/evidence.ts";
+import { judge, type RunJudgement } from "../judge/judge.ts";
+import { isBinding, promiseStatuses } from "../judge/promise-status.ts";
+import type { LedgerRow } from "../results/ledger.ts";
+import { total } from "../results/tested.ts";
+import type { RunReport } from "../run.ts";
+import type { PromiseName } from "../scenario.ts";
+import { WorkloadJudgement } from "../workloads/workload-judgement.ts";
+
+/**
+ * - `lost-write`: the run is repeated, and at its last crash all storage is rolled back to before the first operation.
+ * - `dropped-write`: the history is judged again as if the store had refused the earlier half of the changes.
+ * - `stale-read`: the history is judged again as if no client had ever found a value.
+ */
+export const CONTROLS = ["lost-write", "dropped-write", "stale-read"] as const;
+
+export type Control = (typeof CONTROLS)[number];
+
+/** A run that has broken no promise, and what its controls need. */
+export interface ControlledRun {
+  readonly evidence: Evidence;
+  readonly report: RunReport;
+  /** The rows of the test so far. A control that is done there is not tried again. */
+  readonly ledger: readonly LedgerRow[];
+  /** Repeats the run with a rollback at this true time. */
+  readonly repeat: (rollBackAt: number) => Promise<RunReport>;
+}
+
+const OF_DURABILITY: readonly PromiseName[] = ["durable", "loss-bounded", "workload"];
+const OF_FRESHNESS: readonly PromiseName[] = ["linearizable", "staleness-bounded", "session-reads", "fresh-as-asked"];
+/** A crash, a stall or a broken invariant after a rollback does not show that a client would have missed its data. */
+const OF_DATA: readonly PromiseName[] = [...OF_DURABILITY, ...OF_FRESHNESS, "isolation", "no-dirty-reads"];
+
+/** A short plan that is written by hand may well read back only its last change, so at least this many count as early. */
+const MIN_DROPPED = 4;
+
+/** Tries the controls that a run owes, and returns their rows. */
+export async function tryControls(run: ControlledRun): Promise<LedgerRow[]> {
+  return [...(await tryLostWrite(run)), ...tryDroppedWrite(run), ...tryStaleRead(run)];
+}
+
+async function tryLostWrite({ evidence, ledger, repeat }: ControlledRun): Promise<LedgerRow[]> {
+  // A promise that excepts the unreplicated tail lets a new primary begin without any data, so no rollback breaks it.
+  const isPromised = listBinding(OF_DURABILITY, evidence).some((each) => !("except" in each && each.except));
+  const crashes = (evidence.strikes ?? []).filter(({ kind }) => definitionOf(kind).crash === true);
+  if (!isPromised || crashes.length === 0 || isCaught(ledger, "lost-write")) return [];
+  const at = Math.max(...crashes.map(({ from }) => from));
+  const hasData = listChanges(evidence.operations).some(({ completed }) => completed < at);
+  const findings = hasData ? (await repeat(at)).findings : [];
+  const done = findings.some(({ promise }) => OF_DATA.some((each) => each === promise));
+  return [rowOf("lost-write", done)];
+}
+
+/** Final reads see only the last change of each register, so they alone would miss a store that drops some changes. */
+function tryDroppedWrite({ evidence, report, ledger }: ControlledRun): LedgerRow[] {
+  // The judge of a user's workload need not expect a history that no run can produce.
+  const changes = listChanges(evidence.operations).filter(({ op }) => op !== "delete" && op !== "custom");
+  if (changes.length === 0 || listBinding(OF_DATA, evidence).length === 0 || isCaught(ledger, "dropped-write"))
+    return [];
+  const early = new Set(changes.slice(0, Math.max(MIN_DROPPED, changes.length / 2)));
+  const { findings, harms } = judgeTampered(evidence, (each) =>
+    early.has(each) ? { ...each, outcome: "fail" } : each,
+  );
+  const isWorse = total(harms, ({ count }) => count) > total(report.data.harms, ({ count }) => count);
+  return [rowOf("dropped-write", findings.length > 0 || isWorse)];
+}
+
+/** Has one row for each promise that covers the clients' reads, so that one promise cannot vouch for another. */
+function tryStaleRead({ evidence, report, ledger }: ControlledRun): LedgerRow[] {
+  const { topology, operations } = evidence;
+  const ofClients = operations.filter(({ by }) => by === "client");
+  const isMeant = ofClients.some((each) => emptyAnswerOf(each) !== undefined) && listChanges(ofClients).length > 0;
+  if (!isMeant || listBinding(OF_FRESHNESS, evidence).length === 0) return [];
+  const listJudged = (rows: RunReport["tested"]["promises"]): PromiseName[] =>
+    OF_FRESHNESS.filter((name) => rows.some(({ property, status }) => property === name && status === "judged"));
+  if (listJudged(report.tested.promises).length === 0) return [rowOf("stale-read", false)];
+  const open = listJudged(promiseStatuses({ ...evidence, operations: ofClients }, new WorkloadJudgement(evidence)))
+    // The user has not chosen the bound of a built-in design, and its own scenarios are long enough to test it.
+    .filter((promise) => promise !== "staleness-bounded" || guardOf(topology) !== undefined)
+    .filter((promise) => !isCaught(ledger, "stale-read", promise));
+  if (open.length === 0) return [];
+  const { findings } = judgeTampered(evidence, (each) => {
+    const value = each.by === "client" ? emptyAnswerOf(each) : undefined;
+    return value === undefined ? each : { ...each, value };
+  });
+  const rows = open.map((of) => ({
+    ...rowOf(
+      "stale-read",
+      findings.some(({ promise }) => promise === of),
+    ),
+    of,
+  }));
+  return rows.some(({ done }) => done) ? [rowOf("stale-read", true), ...rows] : rows;
+}
+
+/** Returns what a successful read would have returned from a store without data; undefined for any other operation. */
+function emptyAnswerOf({ op, outcome }: RecordedOperation): HistoryValue | undefined {
+  const empty: Partial<Record<typeof op, HistoryValue>> = { read: null, "read-counter": 0, "read-set": [], scan: [] };
+  return outcome === "ok" ? empty[op] : undefined;
+}
+
+function judgeTampered(evidence: Evidence, tamper: (operation: RecordedOperation) => RecordedOperation): RunJudgement {
+  return judge({ ...evidence, operations: evidence.operations.map(tamper) });
+}
+
+function listBinding(properties: readonly PromiseName[], evidence: Evidence): ModePromise[] {
+  return evidence.topology.promises.filter((each) => properties.includes(each.property) && isBinding(each, evidence));
+}
+
+/** Returns the changes of clients that were acknowledged. */
+function listChanges(operations: readonly RecordedOperation[]): RecordedOperation[] {
+  return operations.filter(({ by, readOnly, outcome }) => by === "client" && !readOnly && outcome === "ok");
+}
+
+function isCaught(ledger: readonly LedgerRow[], control: Control, promise?: PromiseName): boolean {
+  return ledger.some(({ kind, name, of, done }) => kind === "control" && name === control && of === promise && done);
+}
+
+function rowOf(name: Control, done: boolean): LedgerRow {
+  return { kind: "control", name, done };
+}
