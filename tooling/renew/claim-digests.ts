@@ -35,19 +35,7 @@ export async function digestClaims(program: URL): Promise<Record<string, ClaimDi
   const report = await new SuiteRun(request, { program, interrupted: new AbortController().signal }).run();
   const digests = report.claims.map((claim): [string, ClaimDigests] => {
     const known = ledger.get(claim.id) as Claim;
-    const entries = entriesFor([known], [...ledger.values()]);
-    const modes = modesOf({ name: claim.id, summary: "", entries, cases: [] }, scenarios);
-    const plans = modes.flatMap(({ scenario, topology, seeds }) => {
-      const fitted = fitToDesign(scenario, findTopology(topology));
-      return Array.from({ length: Math.min(seeds, PLANS) }, (_, index) => drawPlan(fitted, topology, index + 1));
-    });
-    const tests = known.observations
-      .filter((observation) => !isCompared(observation))
-      .map(({ expected: _, ...observation }) => observation);
-    // Another claim may ask for more seeds of the same runs, and a total grows with them.
-    const own = entriesFor([known]);
-    const raised = entries.filter(({ seeds }, at) => seeds !== own[at]?.seeds);
-    const runs = modes.map(
+    const runs = listModes(known).map(
       (mode) =>
         report.entries.find(({ scenario, topology }) => scenario === mode.scenario.name && topology === mode.topology)
           ?.runs?.[0]?.fingerprint,
@@ -55,12 +43,33 @@ export async function digestClaims(program: URL): Promise<Record<string, ClaimDi
     const figures = claim.observations
       .filter((observation) => !isCompared(observation))
       .map(({ figure, baselineFigure }) => [figure?.value, baselineFigure?.value]);
-    return [
-      claim.id,
-      { experiment: digestOf([tests, plans, ...raised]), runs: digestOf(runs), figures: digestOf(figures) },
-    ];
+    return [claim.id, { experiment: digestExperiment(known, PLANS), runs: digestOf(runs), figures: digestOf(figures) }];
   });
   return Object.fromEntries(digests);
+}
+
+/** Covers what all recorded claims measure, without a run. */
+export function digestExperiments(): string {
+  return digestOf([...ledger.values()].filter(hasRecord).map((claim) => [claim.id, digestExperiment(claim, 1)]));
+}
+
+function listModes(claim: Claim): ReturnType<typeof modesOf> {
+  const entries = entriesFor([claim], [...ledger.values()]);
+  return modesOf({ name: claim.id, summary: "", entries, cases: [] }, scenarios);
+}
+
+function digestExperiment(claim: Claim, mostPlans: number): string {
+  const plans = listModes(claim).flatMap(({ scenario, topology, seeds }) => {
+    const fitted = fitToDesign(scenario, findTopology(topology));
+    return Array.from({ length: Math.min(seeds, mostPlans) }, (_, index) => drawPlan(fitted, topology, index + 1));
+  });
+  const tests = claim.observations
+    .filter((observation) => !isCompared(observation))
+    .map(({ expected: _, ...observation }) => observation);
+  // Another claim may ask for more seeds of the same runs, and a total grows with them.
+  const own = entriesFor([claim]);
+  const raised = entriesFor([claim], [...ledger.values()]).filter(({ seeds }, at) => seeds !== own[at]?.seeds);
+  return digestOf([tests, plans, ...raised]);
 }
 
 function digestOf(value: unknown): string {

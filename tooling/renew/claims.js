@@ -2,9 +2,8 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { isDeepStrictEqual } from "node:util";
-import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { movedFigures, outdatedClaims } from "./claim-differences.js";
-import { faultline, loadProduct, readState, readText, RenewError, ROOT, SOURCE_READMES, updateState } from "./step.js";
+import { faultline, loadProduct, readState, readText, RenewError, ROOT, updateState } from "./step.js";
 
 /** The claims that the full gate runs with all their seeds: some of each design, among those that take only seconds. */
 const SAMPLE = ["SD-6", "SD-10", "SD-11", "SD-26", "RA-7", "RA-10", "WS-9", "WS-10", "SH-7", "SH-10"];
@@ -23,8 +22,7 @@ async function runFirstSeeds() {
 
 /** @type {import("./step.js").Step} */
 export const claims = {
-  files: [...SIMULATED_FOLDERS, "package-lock.json"],
-  ignored: SOURCE_READMES,
+  inputs: { sample: ["runs", "claims"], files: [] },
 
   async renew() {
     const { build, digests } = await runFirstSeeds();
@@ -40,14 +38,13 @@ export const claims = {
     });
     updateState(() => ({ claims: Object.fromEntries(current) }));
     if (left.length > 0) {
-      throw new RenewError(`${left.join(", ")} could not be recorded; see above, and then run npm run renew again`);
+      throw new RenewError(`${left.join(", ")} could not be recorded; see above, and then run npm run renew -- claims`);
     }
     return changed;
   },
 
-  async check({ quick = false } = {}) {
+  async check() {
     const outdated = outdatedClaims(readState().claims, (await runFirstSeeds()).digests);
-    if (quick) return outdated;
     const { status } = faultline(["claims", ...SAMPLE, "--run", "--reporter", `json=${SAMPLE_REPORT}`]);
     if (status !== 0) return [...outdated, `faultline claims ${SAMPLE.join(" ")} --run ended with exit code ${status}`];
     return [...outdated, ...movedFigures(readRecords(), JSON.parse(readText(SAMPLE_REPORT)).claims)];

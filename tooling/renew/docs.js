@@ -3,11 +3,10 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { apiReference } from "../api-reference.js";
 import { bundleForNode } from "../programs/bundle-for-node.js";
-import { BUNDLED_FOLDERS } from "../source-folders.js";
 import { withDescription, withIntroduction } from "./introduction.js";
-import { generating, loadProduct, readText, ROOT, withPart } from "./step.js";
+import { generateApiPages } from "./sample.js";
+import { COMMAND_INPUTS, generating, loadProduct, readText, ROOT, withPart } from "./step.js";
 import { unsupportedReference } from "./unsupported-reference.js";
 
 const METRICS = "docs/json.md";
@@ -26,23 +25,23 @@ async function loadCommandReference() {
 
 /** @type {import("./step.js").Step} */
 export const docs = {
-  files: [
-    ...BUNDLED_FOLDERS,
-    "tooling/api-reference.js",
-    "tooling/api-declarations.js",
-    "tooling/api-pages.js",
-    COMMAND_REFERENCE,
-    "tooling/renew/unsupported-reference.js",
-    "tooling/renew/unsupported-tables.ts",
-    "package.json",
-    "README.md",
-    "README.zh-CN.md",
-    "docs",
-  ],
-  ignored: ["docs/pictures"],
+  inputs: {
+    sample: [...COMMAND_INPUTS.sample, "api"],
+    files: [
+      ...COMMAND_INPUTS.files,
+      COMMAND_REFERENCE,
+      "tooling/renew/unsupported-reference.js",
+      "tooling/renew/unsupported-tables.ts",
+      "package.json",
+      "README.md",
+      "README.zh-CN.md",
+      "docs",
+    ],
+    ignored: [...COMMAND_INPUTS.ignored, "docs/pictures"],
+  },
 
   ...generating(async () => {
-    const pages = await apiReference();
+    const pages = await generateApiPages();
     const { GENERATED_PAGES, listMetrics, renewSeeds, collectUnsupported } = await loadProduct();
     pages.set("docs/unsupported.md", unsupportedReference(collectUnsupported()));
     pages.set(METRICS, withPart(readText(METRICS), "metrics", listMetrics({ forClaims: false })));

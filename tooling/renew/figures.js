@@ -1,7 +1,6 @@
 /** The measurements that the product contains, in evaluation/saved/. */
 import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { SIMULATED_FOLDERS } from "../source-folders.js";
 import { mergeBatches, outdatedExperiments } from "./figure-differences.js";
 import {
   digestOf,
@@ -11,7 +10,6 @@ import {
   readText,
   RenewError,
   replaceFile,
-  SOURCE_READMES,
   updateState,
   WORK,
 } from "./step.js";
@@ -188,6 +186,11 @@ function digestFigures(shipped, product) {
   return digestOf(JSON.stringify([asked, readPacked(shipped, asked.system), related]));
 }
 
+/** @param {Product} product */
+export function digestAllFigures(product) {
+  return SHIPPED.map((each) => digestFigures(each, product));
+}
+
 /**
  * Lists the saved figures whose system or plans have changed since they were measured. It needs no run.
  *
@@ -236,8 +239,7 @@ function measureOutdated(shipped, file, outdated) {
 
 /** @type {import("./step.js").Step} */
 export const figures = {
-  files: [...SIMULATED_FOLDERS, "package-lock.json"],
-  ignored: ["scenarios/claims", ...SOURCE_READMES],
+  inputs: { sample: ["runs", "measurements"], files: [] },
 
   async renew() {
     const product = await loadProduct();
@@ -271,12 +273,12 @@ export const figures = {
     return renewed;
   },
 
-  async check({ quick = false } = {}) {
+  async check() {
     const product = await loadProduct();
     const { FAILURE_KINDS, readMeasurements, unpack } = product;
     const stale = listStale(product);
     if (stale.length > 0) return stale.map((name) => `${name}: the system or a plan has changed`);
-    return (quick ? SHIPPED.slice(0, 1) : SHIPPED).flatMap((each) => {
+    return SHIPPED.flatMap((each) => {
       const { name, sample } = each;
       if (sample === undefined) return [];
       const file = join(WORK, `${name}-sample.json`);

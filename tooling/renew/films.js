@@ -1,6 +1,5 @@
 /** The frames of the page's first screen. Recording them takes about ten seconds, which `npm start` should not spend. */
-import { SIMULATED_FOLDERS } from "../source-folders.js";
-import { loadProduct, readText, replaceFile, SOURCE_READMES } from "./step.js";
+import { loadProduct, readText, replaceFile } from "./step.js";
 
 const RECORDED = "report-ui/film/recorded-films.json";
 
@@ -13,8 +12,11 @@ async function record() {
 
 /** @type {import("./step.js").Step} */
 export const films = {
-  files: [...SIMULATED_FOLDERS, "explain", "report-ui/engine-room", "report-ui/film", "report-ui/playground"],
-  ignored: [...SOURCE_READMES, "explain/README.md"],
+  inputs: {
+    sample: ["runs", "catalogue"],
+    files: ["explain", "report-ui/engine-room", "report-ui/film", "report-ui/playground"],
+    ignored: ["explain/README.md"],
+  },
 
   async renew() {
     const text = await record();

@@ -6,8 +6,7 @@ import { listGuides } from "../manual/pages.js";
 import { copyProject } from "../manual/project.js";
 import { isRenewable, renewProject } from "../manual/renew-project.js";
 import { provideCompilers, provideNewRust } from "../programs/compilers.js";
-import { BUNDLED_FOLDERS } from "../source-folders.js";
-import { buildPackage, packInto, readText, RenewError, replaceFile } from "./step.js";
+import { buildPackage, COMMAND_INPUTS, packInto, readText, RenewError, replaceFile } from "./step.js";
 import { TUTORIAL } from "./tutorial.js";
 
 /** The jobs whose guides need other compilers than the machine's. @type {Readonly<Record<string, (folder: string) => Record<string, string>>>} */
@@ -57,8 +56,6 @@ async function* followProjects(jobs) {
  */
 function createStep(jobs) {
   return {
-    files: [...BUNDLED_FOLDERS, "package-lock.json", ...new Set(listProjects(jobs).map(({ page }) => page))],
-
     async renew() {
       buildPackage();
       const renewed = new Set();
@@ -87,7 +84,14 @@ function createStep(jobs) {
   };
 }
 
-export const guides = createStep(["package"]);
+/** @type {import("./step.js").Step} */
+export const guides = {
+  ...createStep(["package"]),
+  inputs: {
+    ...COMMAND_INPUTS,
+    files: [...COMMAND_INPUTS.files, ...new Set(listProjects(["package"]).map(({ page }) => page))],
+  },
+};
 
 /** A step of its own, so that the others can be renewed on a machine without these compilers. */
 export const compiledGuides = createStep(["wasi", "linux", "linux-full"]);

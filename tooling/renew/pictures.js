@@ -8,7 +8,6 @@ import { launchChromium } from "../programs/chromium.js";
 import { buildPage } from "../build-page.js";
 import { writeHuntPage } from "./hunt-page.js";
 import { digestOf, digestOfFiles, readState, RenewError, replaceFile, ROOT, updateState } from "./step.js";
-import { BUNDLED_FOLDERS } from "../source-folders.js";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -190,22 +189,21 @@ async function visitScreens(visit) {
   }
 }
 
+const digestPicture = (/** @type {string} */ path) => digestOf(readFileSync(join(ROOT, path)));
+
 /** @type {import("./step.js").Step} */
 export const pictures = {
-  files: [...BUNDLED_FOLDERS, "report-ui", "package-lock.json", "docs/pictures"],
-
   async renew() {
     await buildPage();
     const style = digestOfFiles({ files: ["report-ui", "explain/picture"] });
     return visitScreens(async ({ path, shoot }, page, text) => {
       const known = readState().pictures[path];
-      if (known?.text === text && known.style === style && known.file === digestOfFiles({ files: [path] }))
-        return false;
+      if (known?.text === text && known.style === style && known.file === digestPicture(path)) return false;
       const content = await shoot(page);
       if (content.length > MAX_BYTES)
         throw new RenewError(`${path} has ${content.length} bytes, too many for a README`);
       replaceFile(path, content);
-      const file = digestOfFiles({ files: [path] });
+      const file = digestPicture(path);
       updateState((state) => ({ pictures: { ...state.pictures, [path]: { text, style, file } } }));
       return true;
     });

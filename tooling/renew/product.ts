@@ -17,10 +17,11 @@ export { recordFilms } from "../../report-ui/film/record-films.ts";
 export { GENERATED_PAGES } from "../../report/document/pages.ts";
 export { listHarmedCells, rerunCell } from "./cell-reruns.ts";
 export { compareRealRows } from "./compare-real-rows.ts";
-export { digestClaims, type ClaimDigests } from "./claim-digests.ts";
+export { digestClaims, digestExperiments, type ClaimDigests } from "./claim-digests.ts";
 export { listFirstPlans } from "./first-plans.ts";
 export { CELL_METRICS } from "../../report/hazard-table.ts";
 export { RANGE_VARIANTS, recordVariants } from "./record-variants.ts";
+export { digestCatalogue, digestMeasurements, digestRuns } from "./sample-runs.ts";
 export { renewSeeds } from "./seeds.ts";
 export { collectUnsupported } from "./unsupported-tables.ts";
 

@@ -2,7 +2,6 @@
 import { existsSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { fromCondaForge } from "../programs/conda-forge.js";
-import { SIMULATED_FOLDERS } from "../source-folders.js";
 import {
   digestOfFiles,
   faultline,
@@ -12,7 +11,6 @@ import {
   RenewError,
   replaceFile,
   ROOT,
-  SOURCE_READMES,
   withPart,
 } from "./step.js";
 
@@ -28,32 +26,20 @@ const SYSTEMS = [
   { file: "rocksdb.mjs", name: "RocksDB", model: "shared-disk:as-written" },
 ].map(({ file, ...system }) => ({ ...system, design: `./${EXAMPLES}/${file}` }));
 
-/** What can change a run of these systems. */
+/** What can change a run of these systems, besides the build. */
 const SOURCES = {
-  files: [
-    ...SIMULATED_FOLDERS,
-    "programs",
-    "loading",
-    "cli/project/templates/etcd",
-    EXAMPLES,
-    "examples/postgresql",
-    "examples/rocksdb",
-  ],
-  ignored: [
-    ...SOURCE_READMES,
-    "examples/postgresql/README.md",
-    "examples/rocksdb/README.md",
-    "examples/rocksdb/server",
-  ],
+  files: ["cli/project/templates/etcd", EXAMPLES, "examples/postgresql", "examples/rocksdb"],
+  ignored: ["examples/postgresql/README.md", "examples/rocksdb/README.md", "examples/rocksdb/server"],
 };
 
 /**
  * Returns a report of these sources, from an earlier try if there is one, because the runs take minutes.
  *
+ * @param {string} build
  * @returns {import("../../report/suite-report.ts").SuiteReport}
  */
-function runSystems() {
-  const folder = `out/renew/real-rows/${digestOfFiles(SOURCES)}`;
+function runSystems(build) {
+  const folder = `out/renew/real-rows/${build}-${digestOfFiles(SOURCES)}`;
   const complete = `${folder}/complete.json`;
   if (!existsSync(join(ROOT, complete))) {
     const etcd = dirname(fromCondaForge(["etcd=3.4.16"], "etcd"));
@@ -66,17 +52,12 @@ function runSystems() {
 }
 
 /** @type {import("./step.js").Step} */
-export const realRows = {
-  files: [...SOURCES.files, "report", PAGE],
-  ignored: SOURCES.ignored,
-
-  ...generating(async () => {
-    const { compareRealRows } = await loadProduct();
-    const { table, differences } = compareRealRows(runSystems(), SYSTEMS);
-    const page = readText(PAGE);
-    const explained = [...page.matchAll(/(?<=^- \*\*(?:[A-F]\d+, )*)[A-F]\d+/gm)].map(([address]) => address);
-    if (explained.sort().join() !== differences.toSorted().join())
-      throw new RenewError(`${PAGE} must explain exactly the cells that differ: ${differences.join(", ")}\n${table}`);
-    return new Map([[PAGE, withPart(page, "real-rows", table)]]);
-  }),
-};
+export const realRows = generating(async () => {
+  const { build, compareRealRows } = await loadProduct();
+  const { table, differences } = compareRealRows(runSystems(build), SYSTEMS);
+  const page = readText(PAGE);
+  const explained = [...page.matchAll(/(?<=^- \*\*(?:[A-F]\d+, )*)[A-F]\d+/gm)].map(([address]) => address);
+  if (explained.sort().join() !== differences.toSorted().join())
+    throw new RenewError(`${PAGE} must explain exactly the cells that differ: ${differences.join(", ")}\n${table}`);
+  return new Map([[PAGE, withPart(page, "real-rows", table)]]);
+});

@@ -1,8 +1,7 @@
 /** What the reruns for the story of each cell of the table find, so that the page and `replay` need not run them. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { SIMULATED_FOLDERS } from "../source-folders.js";
-import { digestOfFiles, loadProduct, readText, replaceFile, ROOT, SOURCE_READMES } from "./step.js";
+import { digestOfFiles, loadProduct, readText, replaceFile, ROOT } from "./step.js";
 
 /** @typedef {import("../../explain/story/reruns/recorded-reruns.ts").CellReruns} CellReruns */
 
@@ -11,8 +10,8 @@ const RECORDED = "explain/story/reruns/recorded-reruns.json";
 /** Names the cells that an unfinished renewal has done, and the sources that it did them with. */
 const PROGRESS = "out/renew/reruns.json";
 
-const FILES = [...SIMULATED_FOLDERS, "explain", "report/hazard-table.ts", "report/recorded-hazards.json"];
-const READMES = [...SOURCE_READMES, "explain/README.md"];
+const FILES = ["explain", "report/hazard-table.ts", "report/recorded-hazards.json"];
+const README = "explain/README.md";
 
 /** The gate repeats the reruns of this many cells. Results for a run that has changed are not used, so they mislead nobody. */
 const SAMPLE_SIZE = 3;
@@ -35,12 +34,11 @@ function readDone(sources) {
 
 /** @type {import("./step.js").Step} */
 export const reruns = {
-  files: FILES,
-  ignored: READMES,
+  inputs: { sample: ["runs", "catalogue"], files: FILES, ignored: [README] },
 
   async renew() {
-    const { listHarmedCells, rerunCell } = await loadProduct();
-    const sources = digestOfFiles({ files: FILES, ignored: [...READMES, RECORDED] });
+    const { build, listHarmedCells, rerunCell } = await loadProduct();
+    const sources = `${build} ${digestOfFiles({ files: FILES, ignored: [README, RECORDED] })}`;
     const cells = listHarmedCells();
     const done = readDone(sources);
     const renewed = [];

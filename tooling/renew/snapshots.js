@@ -1,23 +1,15 @@
 /** The snapshots of the unit tests, which include the transcripts. */
 import { spawnSync } from "node:child_process";
-import { readdirSync, statSync } from "node:fs";
-import { join } from "node:path";
-import { BUNDLED_FOLDERS } from "../source-folders.js";
-import { digestOfFiles, readText, RenewError, ROOT } from "./step.js";
+import { COMMAND_INPUTS, listFiles, readText, RenewError, ROOT } from "./step.js";
 
 /** A call of one of Vitest's matchers for snapshots. */
 const MATCHER = /\.to(?:Match|ThrowErrorMatching)(?:Inline|File)?Snapshot\(/;
 
-/** @param {string} folder */
-function listFiles(folder) {
-  return readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
-    .map((name) => `${folder}/${name.replaceAll("\\", "/")}`)
-    .filter((path) => statSync(join(ROOT, path)).isFile());
-}
+const listTestFiles = () => listFiles({ files: ["test"] });
 
 /** Lists the test files that have snapshots. Running all others too would take many times as long. */
 export function listSnapshotTests() {
-  return listFiles("test").filter((path) => path.endsWith(".test.ts") && MATCHER.test(readText(path)));
+  return listTestFiles().filter((path) => path.endsWith(".test.ts") && MATCHER.test(readText(path)));
 }
 
 /**
@@ -36,13 +28,12 @@ const runTests = (/** @type {string} */ update) =>
 
 /** @type {import("./step.js").Step} */
 export const snapshots = {
-  files: [...BUNDLED_FOLDERS, "report-ui", "bench", "test", "package-lock.json"],
+  inputs: { ...COMMAND_INPUTS, files: [...COMMAND_INPUTS.files, "report-ui", "bench", "test"] },
 
   async renew() {
-    const digestOf = (/** @type {string} */ path) => digestOfFiles({ files: [path] });
-    const before = new Map(listFiles("test").map((path) => [path, digestOf(path)]));
+    const before = new Map(listTestFiles().map((path) => [path, readText(path)]));
     const hasPassed = runTests("all");
-    const changed = listFiles("test").filter((path) => before.get(path) !== digestOf(path));
+    const changed = listTestFiles().filter((path) => before.get(path) !== readText(path));
     // An inline snapshot of another length can change the layout of the code around it.
     const sources = changed.filter((path) => path.endsWith(".ts"));
     if (sources.length > 0 && !succeeds(["oxfmt", ...sources])) throw new RenewError("oxfmt failed; see above");

@@ -1,8 +1,7 @@
 /** What `faultline start` finds: the table that a page without a report shows, and the output that the manual quotes. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { BUNDLED_FOLDERS } from "../source-folders.js";
-import { faultline, generating, loadProduct, readText, RenewError, ROOT, withPart } from "./step.js";
+import { COMMAND_INPUTS, faultline, generating, loadProduct, readText, RenewError, ROOT, withPart } from "./step.js";
 
 /** The gate's test of the page opens the report in this folder too. */
 const FOLDER = "out/renew/start";
@@ -54,7 +53,16 @@ function recordedHazards({ entries }, cellMetrics) {
 
 /** @type {import("./step.js").Step} */
 export const start = {
-  files: [...BUNDLED_FOLDERS, "package-lock.json", PAGE],
+  inputs: {
+    ...COMMAND_INPUTS,
+    // The quoted overview is in English, and shows neither of the records that later steps write.
+    ignored: [
+      ...COMMAND_INPUTS.ignored,
+      "explain/story/reruns/recorded-reruns.json",
+      "report/document/recorded-variants.json",
+      "messages/zh-CN",
+    ],
+  },
 
   ...generating(async () => {
     const { build, CELL_METRICS, overviewOf } = await loadProduct();

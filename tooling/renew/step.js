@@ -16,22 +16,30 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { bundleForNode } from "../programs/bundle-for-node.js";
-import { SIMULATED_FOLDERS } from "../source-folders.js";
+import { BUNDLED_FOLDERS, SIMULATED_FOLDERS } from "../source-folders.js";
+import { stripCode } from "./code.js";
 
 /**
  * @typedef {object} Step
- * @property {readonly string[]} files the files and folders that it reads or writes; while none changes, it is skipped
- * @property {readonly string[]} [ignored] files and folders among them that it does not depend on
+ * @property {Inputs} [inputs] while none changes, the step is skipped. A step has none if it needs more than Node: then it
+ *   runs only by name, or for a release.
  * @property {() => Promise<readonly string[]>} renew renews what is out of date, and returns its names
- * @property {(options?: { readonly quick?: boolean }) => Promise<readonly string[]>} check returns a line for each thing
- *   that no longer holds; with `quick`, it may check a smaller sample
+ * @property {() => Promise<readonly string[]>} [check] returns a line for each thing that no longer holds
+ */
+
+/**
+ * @typedef {object} Inputs
+ * @property {readonly (keyof import("./sample.js").Sample)[]} sample what the step uses of the simulated folders
+ * @property {readonly string[]} files the other files and folders that it reads or writes
+ * @property {readonly string[]} [ignored] files and folders among them that it does not depend on
  */
 
 /**
  * Digests of what the last renewal saw.
  *
  * @typedef {object} State
- * @property {Readonly<Record<string, string>>} sources the files of each step
+ * @property {Readonly<Record<string, string>>} sources the inputs of each step
+ * @property {import("./sample.js").Memos} memos
  * @property {Readonly<Record<string, string>>} figures each set of saved figures, with its system and its plans
  * @property {Readonly<Record<string, import("./product.ts").ClaimDigests>>} claims
  * @property {Readonly<Record<string, Readonly<Record<"text" | "style" | "file", string>>>>} pictures what each one shows
@@ -39,8 +47,18 @@ import { SIMULATED_FOLDERS } from "../source-folders.js";
 
 export const ROOT = join(import.meta.dirname, "../..");
 
-/** The prose among the simulated sources. A change to it must not cause any measuring. */
-export const SOURCE_READMES = SIMULATED_FOLDERS.map((folder) => `${folder}/README.md`);
+/** The inputs of a step that quotes what commands print. @satisfies {Inputs} */
+export const COMMAND_INPUTS = {
+  sample: /** @type {const} */ (["runs", "measurements", "catalogue", "texts"]),
+  files: [
+    ...BUNDLED_FOLDERS.filter((folder) => !SIMULATED_FOLDERS.includes(folder)),
+    "evaluation/saved",
+    "scenarios/cases",
+    "scenarios/claims/outcomes.json",
+    "package-lock.json",
+  ],
+  ignored: BUNDLED_FOLDERS.map((folder) => `${folder}/README.md`),
+};
 
 /** Holds the runs of an unfinished renewal. */
 export const WORK = join(ROOT, "out/renew");
@@ -58,23 +76,32 @@ export function digestOf(content) {
   return createHash("sha256").update(content).digest("hex").slice(0, 12);
 }
 
-/** @param {Pick<Step, "files" | "ignored">} step */
-export function digestOfFiles({ files, ignored = [] }) {
-  /** @type {(path: string) => string[]} */
-  const linesOf = (path) => {
+/** @typedef {Omit<Inputs, "sample">} Files */
+
+/** @param {Files} wanted @returns {string[]} */
+export function listFiles({ files, ignored = [] }) {
+  return files.flatMap((path) => {
     const full = join(ROOT, path);
     if (ignored.includes(path) || !existsSync(full)) return [];
-    // Git may have converted the line endings on checkout.
-    if (statSync(full).isFile()) return [`${path} ${digestOf(readFileSync(full, "latin1").replaceAll("\r\n", "\n"))}`];
-    return readdirSync(full)
-      .filter((name) => !name.startsWith("."))
-      .sort()
-      .flatMap((name) => linesOf(`${path}/${name}`));
-  };
-  return digestOf(files.flatMap(linesOf).join("\n"));
+    if (statSync(full).isFile()) return [path];
+    const names = readdirSync(full).filter((name) => !name.startsWith("."));
+    return listFiles({ files: names.sort().map((name) => `${path}/${name}`), ignored });
+  });
 }
 
-/** @param {string} path within the repository */
+/**
+ * @param {Files} wanted
+ * @param {(path: string, text: string) => string} [select] returns what counts of a file; by default all but comments and types
+ */
+export function digestOfFiles(wanted, select = stripCode) {
+  return digestOf(
+    listFiles(wanted)
+      .map((path) => `${path} ${digestOf(select(path, readText(path)))}`)
+      .join("\n"),
+  );
+}
+
+/** Git may have converted the line endings on checkout. @param {string} path within the repository */
 export function readText(path) {
   return readFileSync(join(ROOT, path), "utf8").replaceAll("\r\n", "\n");
 }
@@ -96,7 +123,7 @@ export function replaceFile(path, content) {
  * Returns `renew` and `check` for a step that generates text files.
  *
  * @param {() => Promise<ReadonlyMap<string, string>>} generate returns the right text of each file by its path
- * @returns {Omit<Step, "files">}
+ * @returns {Omit<Step, "inputs">}
  */
 export function generating(generate) {
   const outdated = async () => [...(await generate())].filter(([path, text]) => readText(path) !== text);

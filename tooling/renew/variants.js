@@ -1,8 +1,7 @@
 /** The repairs that the shared disk needs, and the rows of range sharding, which the page shows beside the document. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { SIMULATED_FOLDERS } from "../source-folders.js";
-import { faultline, generating, loadProduct, RenewError, ROOT, SOURCE_READMES } from "./step.js";
+import { faultline, generating, loadProduct, RenewError, ROOT } from "./step.js";
 
 const FOLDER = "out/renew/variants";
 
@@ -17,8 +16,10 @@ function start(words) {
 
 /** @type {import("./step.js").Step} */
 export const variants = {
-  files: [...SIMULATED_FOLDERS, "report/hazard-table.ts", "report/needed-repairs.ts"],
-  ignored: SOURCE_READMES,
+  inputs: {
+    sample: ["runs", "measurements", "catalogue"],
+    files: ["report/hazard-table.ts", "report/needed-repairs.ts"],
+  },
 
   ...generating(async () => {
     const { RANGE_VARIANTS, recordVariants } = await loadProduct();

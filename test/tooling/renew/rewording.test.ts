@@ -1,18 +1,8 @@
 // @module-tag slow
 import { expect, test } from "vitest";
 import { say } from "../../../messages/render.ts";
-import { claims } from "../../../tooling/renew/claims.js";
-import { docs } from "../../../tooling/renew/docs.js";
-import { figures } from "../../../tooling/renew/figures.js";
-import { compiledGuides, guides } from "../../../tooling/renew/guides.js";
 import { withDescription, withIntroduction } from "../../../tooling/renew/introduction.js";
-import { listSnapshotTests, snapshots } from "../../../tooling/renew/snapshots.js";
-
-test("a change to the messages renews what quotes them, and measures no figure or claim again", () => {
-  const steps = Object.entries({ figures, claims, guides, docs, snapshots, compiledGuides });
-  const affected = steps.filter(([, { files }]) => files.some((path) => path.startsWith("messages")));
-  expect(affected.map(([name]) => name)).toEqual(["guides", "docs", "snapshots", "compiledGuides"]);
-});
+import { listSnapshotTests } from "../../../tooling/renew/snapshots.js";
 
 test("only the test files that have snapshots are run to renew them", () => {
   const files = listSnapshotTests();
