@@ -1,9 +1,9 @@
 import { deflateSync, inflateSync } from "fflate/browser";
-import { snappyCompressor } from "hysnappy";
 import { NO_BYTES } from "../base/bytes.ts";
 import { getFixed32, MalformedBytesError } from "../base/coding.ts";
 import type { CompressionMethod } from "../base/options.ts";
 import { decodeSnappy } from "./snappy-decoder.ts";
+import { encodeSnappy } from "./snappy-encoder.ts";
 
 /**
  * The byte after a block says how the block is stored. It has this value if the block is not compressed, and otherwise
@@ -19,8 +19,8 @@ export interface Codec {
   readonly effort: number;
   /** Larger blocks are not compressed, so a larger length is damage. */
   readonly maxBytes: number;
-  /** Undefined where the platform has no WebAssembly, or does not allow it. Blocks are then stored as they are. */
-  readonly compress: ((block: Uint8Array) => Uint8Array) | undefined;
+  /** The result must not depend on earlier calls, or a seed would not repeat. The next call may overwrite it. */
+  readonly compress: (block: Uint8Array) => Uint8Array;
   /** May throw, or return another length, if the bytes are malformed. @param room see {@link decompressBlock} */
   readonly decompress: (compressed: Uint8Array, length: number, room: Uint8Array) => Uint8Array;
 }
@@ -41,21 +41,11 @@ const DEFLATE: Codec = {
 const SNAPPY: Codec = {
   type: 2,
   effort: 2,
-  // The limit is low because the memory of WebAssembly never shrinks.
   maxBytes: 1 << 23,
-  compress: createSnappyCompressor(),
+  compress: encodeSnappy,
   decompress: (compressed, length, room) =>
     decodeSnappy(compressed, length <= room.length ? room.subarray(0, length) : new Uint8Array(length)),
 };
-
-/** Instantiates the WebAssembly of Snappy, whose results do not depend on earlier calls. */
-function createSnappyCompressor(): Codec["compress"] {
-  try {
-    return snappyCompressor();
-  } catch {
-    return undefined;
-  }
-}
 
 /** The codec of each value of the option `compression`. */
 export const CODECS = {
@@ -69,12 +59,12 @@ export function codecOfType(type: number | undefined): Codec | undefined {
   return type === CODECS.snappy.type ? CODECS.snappy : type === CODECS.deflate.type ? CODECS.deflate : undefined;
 }
 
-/** Compresses a block, without its length; undefined when that saves less than an eighth. */
+/** Compresses a block, without its length; undefined when that saves less than an eighth. Copy the result at once. */
 export function compressBlock(codec: Codec, block: Uint8Array): Uint8Array | undefined {
   if (block.length > codec.maxBytes) return undefined;
-  const compressed = codec.compress?.(block);
+  const compressed = codec.compress(block);
   const limit = block.length - block.length / 8 - LENGTH_BYTES;
-  return compressed !== undefined && compressed.length <= limit ? compressed : undefined;
+  return compressed.length <= limit ? compressed : undefined;
 }
 
 /**

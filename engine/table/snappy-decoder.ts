@@ -1,16 +1,15 @@
 import { ByteReader, MalformedBytesError } from "../base/coding.ts";
 
 /** The kinds of Snappy's elements, in the two lowest bits of their first byte. The fourth is a copy from far back. */
-const LITERAL = 0;
-const NEAR_COPY = 1;
-const COPY = 2;
+export const LITERAL = 0;
+export const NEAR_COPY = 1;
+export const COPY = 2;
 /** A literal up to this length has its length in its first byte. */
-const SHORT_LITERAL = 60;
-const WORD = 4;
+export const SHORT_LITERAL = 60;
+export const WORD = 4;
 
 /**
- * Decodes raw Snappy into all of `target`, and returns that. Unlike the decoder of `hysnappy`, this needs
- * neither a new buffer for each block nor WebAssembly, so a database can be read wherever JavaScript runs.
+ * Decodes raw Snappy into all of `target`, and returns that.
  *
  * @throws MalformedBytesError also if the content has another length than `target`
  */
@@ -33,7 +32,7 @@ export function decodeSnappy(bytes: Uint8Array, target: Uint8Array): Uint8Array 
           length = littleEndian(input, at, count) + 1;
           at += count;
         }
-        copy(input, at, output, written, length, true);
+        copyBytes(input, at, output, written, length, true);
         at += length;
       } else {
         let distance: number;
@@ -45,7 +44,7 @@ export function decodeSnappy(bytes: Uint8Array, target: Uint8Array): Uint8Array 
           at += kind === COPY ? 2 : 4;
         }
         if (distance === 0) throw new RangeError("a copy has no distance");
-        copy(output, written - distance, output, written, length, distance >= WORD);
+        copyBytes(output, written - distance, output, written, length, distance >= WORD);
       }
       written += length;
     }
@@ -63,7 +62,14 @@ function littleEndian(view: DataView, at: number, count: number): number {
 }
 
 /** Copies forwards. @param inWords false if a word of the source overlaps its own copy, which repeats a short pattern */
-function copy(source: DataView, from: number, target: DataView, to: number, length: number, inWords: boolean): void {
+export function copyBytes(
+  source: DataView,
+  from: number,
+  target: DataView,
+  to: number,
+  length: number,
+  inWords: boolean,
+): void {
   let i = 0;
   if (inWords) {
     for (; i + 4 * WORD <= length; i += 4 * WORD) {

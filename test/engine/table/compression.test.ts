@@ -120,7 +120,7 @@ it("Snappy restores blocks of every size as hysnappy does, also into a used buff
         const end = Math.min(size, at + 1 + random.below(longest));
         for (; at < end; at++) block[at] = distance === 0 ? random.below(256) : (block[at - distance] as number);
       }
-      const compressed = CODECS.snappy.compress?.(block) as Uint8Array;
+      const compressed = CODECS.snappy.compress(block);
       // This function takes a new instance, which has no earlier blocks in its memory.
       expect(Buffer.compare(compressed, snappyCompress(block))).toBe(0);
       const stored = withLength(size, compressed);
@@ -128,6 +128,20 @@ it("Snappy restores blocks of every size as hysnappy does, also into a used buff
       expect(Buffer.compare(snappyUncompress(compressed, size), block)).toBe(0);
     }),
   );
+});
+
+it("Snappy's output does not depend on the blocks that it has compressed before", () => {
+  const random = new NamedStream("few different bytes");
+  const blocks = Array.from({ length: 20 }, () => Uint8Array.from({ length: 2_000 }, () => random.below(3)));
+  const compress = (block: Uint8Array): string => Buffer.from(CODECS.snappy.compress(block)).toString("hex");
+  expect(blocks.toReversed().map(compress).toReversed()).toEqual(blocks.map(compress));
+});
+
+it.each([0, 1, 4, 5, 60, 61, 255, 256, 257])("Snappy encodes %i random or equal bytes as hysnappy does", (length) => {
+  const random = new NamedStream("literal");
+  for (const block of [Uint8Array.from({ length }, () => random.below(256)), new Uint8Array(length)]) {
+    expect(CODECS.snappy.compress(block)).toEqual(snappyCompress(block));
+  }
 });
 
 it("Snappy reads a copy whose distance has four bytes", () => {
