@@ -29,7 +29,7 @@ export const LAYERS = {
 const PARTS = {
   "runs/crash/states": ["checkers", "engine", "sim", "host"],
   "runs/crash/engine": ["runs/crash/states", "checkers", "engine", "sim", "host"],
-  "programs/crash": ["programs/files", "runs/crash/states", "checkers", "engine", "sim", "host"],
+  "programs/crash": ["programs/files", "programs/region", "runs/crash/states", "checkers", "engine", "sim", "host"],
   "library/engine": ["runs/crash", "engine", "sim", "host"],
   "library/abstract-level": ["library/engine", "engine"],
 };
@@ -51,7 +51,7 @@ const EXPLAIN_PARTS = [
 ];
 
 /** The parts of programs/, in the same way; programs/README.md says what each is for. */
-const PROGRAM_PARTS = ["files", "crash", "process", "node", "wasi", "go", "linux", "server"];
+const PROGRAM_PARTS = ["files", "region", "crash", "process", "node", "wasi", "go", "linux", "server"];
 
 /** The files in topologies/ that put a design together from its protocol code and its checks. */
 const DESIGN_DEFINITIONS = [
@@ -81,7 +81,6 @@ const PRODUCT_PACKAGES = [
   "fast-check",
   "fflate",
   "get-east-asian-width",
-  "hysnappy",
   "json5",
   "memfs",
   "preact",

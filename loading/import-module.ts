@@ -9,6 +9,7 @@ import { refuseOutputAsInput } from "../files/command-outputs.ts";
 import { decodeText } from "../files/decode-text.ts";
 import { isFile } from "../files/real-files.ts";
 import { findRepeatedKey } from "../files/repeated-key.ts";
+import { fixSharedRegion } from "../programs/region/fix-region.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 
 interface Resolved {
@@ -123,9 +124,12 @@ function recordImport(parent: string | undefined, child: string): void {
 export async function importModule(path: string, query = ""): Promise<Record<string, unknown>> {
   registerResolver();
   const url = `${pathToFileURL(resolve(path)).href}${query}`;
+  // Runs refuse the real time zone and locale, but could not tell what a module has derived from them while it loaded.
+  const restoreRegion = fixSharedRegion(() => true);
   try {
     return (await import(/* @vite-ignore */ url)) as Record<string, unknown>;
   } finally {
+    restoreRegion();
     // Node replaces invalid bytes silently, or fails with a syntax error that does not name the cause.
     if (isFile(path)) checkFiles(path);
   }

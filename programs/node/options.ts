@@ -5,6 +5,7 @@ import { inspect } from "node:util";
 import { checkKeys } from "../../host/check-keys.ts";
 import { runningTest, type RunningTest } from "../../host/nodejs/running-test.ts";
 import { isWithin } from "../files/resolve-path.ts";
+import { withoutRegion } from "../region/region.ts";
 import type { NodeOptions, SimulateOptions } from "./api.ts";
 import { resolveModule } from "./loader/resolve.ts";
 import type { Program } from "./process/surroundings.ts";
@@ -103,7 +104,7 @@ export function simulateSettingsOf(
   );
   return {
     programs: new Map(Object.entries(nodes).map(([name, node]) => [name, programOf(name, node, caller)])),
-    test: { file: caller, args: [], env: { ...process.env }, folders: [DISK], cwd: process.cwd() },
+    test: { file: caller, args: [], env: withoutRegion(process.env), folders: [DISK], cwd: process.cwd() },
     testFiles: new Set(callers.filter((file, at) => at === 0 || !file.includes("/node_modules/"))),
     seeds: only === undefined ? { first: 1, count: demandCount("seeds", seeds, 1) } : { first: only, count: 1 },
     onCrash: chosen("onCrash"),

@@ -42,7 +42,6 @@ export class ProgramWorld implements ProcessWorld {
   readonly settings: SimulateSettings;
   readonly simulation: Simulation<SimulatedNetwork>;
   readonly modules: SimulateSettings["modules"];
-  readonly setsTimeZones = true;
   readonly drain = new JobDrain();
   readonly journal: Journal;
   readonly traffic: Traffic = new Traffic(this);

@@ -61,8 +61,6 @@ export class HostedWorld implements ProcessWorld {
   readonly hosts: readonly string[];
   readonly drain: GuardedDrain = new GuardedDrain();
   readonly modules = new Map<string, string | false>();
-  /** A run must be the same on the main thread and on a worker. */
-  readonly setsTimeZones = false;
   readonly afterJob: (() => void)[] = [];
   readonly cleanUps: (() => void)[] = [];
   isWatched = false;

@@ -21,6 +21,7 @@ import { patchObservers } from "./observers.ts";
 import { patchOldTimers } from "./old-timers.ts";
 import { Patches } from "./patches.ts";
 import { patchRefusals } from "./refusals.ts";
+import { patchRegion } from "./region.ts";
 import { patchSubscriptions } from "./subscriptions.ts";
 import { patchThreadPool } from "./thread-pool.ts";
 import { patchTimers } from "./timers.ts";
@@ -32,6 +33,7 @@ const PARTS = [
   patchThreadPool,
   patchTimers,
   patchOldTimers,
+  patchRegion,
   patchClocks,
   patchLoopDelay,
   patchObservers,

@@ -31,10 +31,15 @@ const HEAP: Readonly<Record<string, number>> = {
   total_available_size: TOTAL_MEMORY / 2 - MEMORY.heapUsed,
 };
 
-/** What collectors of metrics read about their process. The real files describe the test runner, and keep changing. */
+/** The time zone UTC in the format of tzfile(5): a header that counts one type of time with a name of four bytes. */
+const UTC_FILE = `TZif${"\0".repeat(35)}\x01\0\0\0\x04${"\0".repeat(6)}UTC\0`;
+
+/** What libraries read about their process and their machine. The real files describe those of the test runner. */
 const PROCESS_FILES = new Map<unknown, string>([
   ["/proc/self/status", ["VmSize", "VmRSS", "VmData"].map((name) => `${name}:\t${MEMORY.rss / 1_024} kB\n`).join("")],
   ["/proc/self/limits", "Limit  Soft Limit  Hard Limit  Units\nMax open files  65536  65536  files\n"],
+  ["/etc/timezone", "UTC\n"],
+  ["/etc/localtime", UTC_FILE],
 ]);
 
 export function patchMachine(patches: Patches): void {
@@ -67,6 +72,7 @@ export function patchMachine(patches: Patches): void {
 export function patchProcessFiles(patches: Patches): void {
   const readers = {
     readdir: (path: unknown) => (path === "/proc/self/fd" ? ["0", "1", "2", "3"] : undefined),
+    readlink: (path: unknown) => (path === "/etc/localtime" ? "/usr/share/zoneinfo/UTC" : undefined),
     readFile(path: unknown, options: unknown) {
       const text = PROCESS_FILES.get(path);
       const isText = typeof options === "string" || Boolean((options as fs.ObjectEncodingOptions | null)?.encoding);

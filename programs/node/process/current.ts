@@ -5,7 +5,6 @@
 import { executionAsyncResource } from "node:async_hooks";
 import http from "node:http";
 import type { NodeProcess } from "./node-process.ts";
-import { applyTimeZone } from "./time-zone.ts";
 
 /** Marks a promise with the process that has made it. */
 export const OWNER = Symbol("process");
@@ -35,7 +34,6 @@ export function enter(next: NodeProcess | undefined): void {
   if (entered === undefined) realAgent = http.globalAgent;
   else entered.agent = http.globalAgent;
   http.globalAgent = next?.agent ?? realAgent;
-  applyTimeZone(next?.timeZone);
   entered = next;
 }
 

@@ -91,11 +91,6 @@ export class NodeProcess<Owner extends ProcessOwner = ProcessOwner> {
     if (!this.isAlive) throw new Error("the process has ended");
   };
 
-  /** Undefined for the zone of the real machine. */
-  get timeZone(): string | undefined {
-    return this.world.setsTimeZones ? this.process.env["TZ"] : undefined;
-  }
-
   get console(): Console {
     return (this.knownConsole ??= consoleFor(this));
   }

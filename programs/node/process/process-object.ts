@@ -2,9 +2,7 @@ import { Console } from "node:console";
 import { EventEmitter } from "node:events";
 import process from "node:process";
 import { Writable } from "node:stream";
-import { currentProcess } from "./current.ts";
 import type { NodeProcess } from "./node-process.ts";
-import { applyTimeZone } from "./time-zone.ts";
 
 const FIRST_PID = 1_000;
 
@@ -70,21 +68,16 @@ function outputOf(node: NodeProcess, fd: number): Writable {
 
 /** Returns the `process.env` of a program, which turns all that it is given into strings. */
 function environmentOf(initial: Readonly<Variables>): Variables {
-  const changed = (variables: Variables): true => {
-    if (currentProcess()?.world.setsTimeZones === true) applyTimeZone(variables["TZ"]);
-    return true;
-  };
   const set = (variables: Variables, name: string | symbol, value: unknown): boolean => {
     // Unlike String(), this throws for a symbol, as Node does.
     const [key, text] = ["".concat(name as string), "".concat(value as string)];
     if (key !== "") variables[key] = text;
-    return changed(variables);
+    return true;
   };
   return new Proxy(
     { ...initial },
     {
       set,
-      deleteProperty: (variables, name) => Reflect.deleteProperty(variables, name) && changed(variables),
       defineProperty(variables, name, descriptor) {
         const { configurable, writable, enumerable } = descriptor;
         const isPlain = configurable === true && writable === true && enumerable === true && "value" in descriptor;

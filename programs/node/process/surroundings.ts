@@ -58,8 +58,6 @@ export interface ProcessWorld {
   readonly hosts: readonly string[];
   /** The file that replaces a specifier, or false to hide its module. */
   readonly modules: ReadonlyMap<string, string | false>;
-  /** Whether the variable TZ of a process has an effect. A worker thread cannot change its time zone. */
-  readonly setsTimeZones: boolean;
   /** Whether the run records details for explaining a failure. Recording must not change the run. */
   readonly isWatched: boolean;
   readonly isOver: boolean;

@@ -225,12 +225,11 @@ test("50,000 timers fire in the order of their deadlines", { tags: ["slow"] }, a
   expect(await outputOf(node)).toEqual(["50000"]);
 });
 
-test("each node has the time zone of its variable TZ, and the test keeps its own", async () => {
+test("each node has the time zone of its variable TZ, and the test has UTC", async () => {
   const node = script(`setInterval(() => console.log(new Date().getHours()), 600)`);
-  const offset = new Date(0).getTimezoneOffset();
   const nodes = { a: { ...node, env: { TZ: "Asia/Tokyo" } }, b: { ...node, env: { TZ: "America/Lima" } } };
   const seen = await valueIn((sim) => [sim.output("a"), sim.output("b"), new Date(0).getTimezoneOffset()], { nodes });
-  expect([...seen, new Date(0).getTimezoneOffset()]).toEqual([["9"], ["19"], offset, offset]);
+  expect(seen).toEqual([["9"], ["19"], 0]);
 });
 
 test(
