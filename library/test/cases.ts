@@ -1,5 +1,5 @@
 import { statSync } from "node:fs";
-import { runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
+import { runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { listCases, loadCase } from "../../hunt/read-case.ts";
 import type { KnownReruns } from "../../explain/experiments/rerun-results.ts";
 import { tellFailure } from "../../hunt/make-case.ts";
@@ -18,7 +18,7 @@ import { printDataOfRun } from "../../terminal/print-data.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { UNKNOWN_FILE } from "./failure.ts";
+import { runNamed, UNKNOWN_FILE } from "./failure.ts";
 import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 
 /** How much was tried for a saved case that has passed. */
@@ -59,7 +59,7 @@ export async function testCases(
 async function testCase(file: string, other: string | undefined, variants: number): Promise<CaseResult | string> {
   const { saved, plan, design, scenarioWord } = await loadCase(file, other);
   const subject = { source: file, plan, scenarioWord, idleFaults: saved?.idleFaults, shows: saved?.shows };
-  const run = runOnThisThread(design);
+  const run = runNamed(design, `the case ${file}`);
   const exact = await run(plan);
   const here = { run, surveyDesign: () => surveyDesign(design, thisThread), workers: 1, isTimeUp: () => false };
   const request = { ...subject, ...here, design, exact, variants };

@@ -7,6 +7,7 @@ import { saveReruns } from "../../hunt/saved-reruns.ts";
 import type { KnownReruns } from "../../explain/experiments/rerun-results.ts";
 import { fileReplay } from "../../explain/replay-command.ts";
 import { OutputError } from "../../files/output-file.ts";
+import { nameIfStopped } from "../../host/nodejs/name-if-stopped.ts";
 import { wordFor } from "../../loading/subjects.ts";
 import { render } from "../../messages/render.ts";
 import { gravestFinding } from "../../runs/judge/finding-table.ts";
@@ -15,6 +16,7 @@ import { planSize } from "../../runs/shrink/items.ts";
 import { printDataOfRun } from "../../terminal/print-data.ts";
 import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 /** Options for shrinking and saving a plan that breaks a promise. */
 export interface FailureOptions {
@@ -42,7 +44,7 @@ export async function describeFailure(failed: FailedTest, options: FailureOption
   if (failing === undefined) return describeBriefly(failed, options);
   const head = headOf(failed.plan);
   const budget = options.tries ?? DEFAULT_TRIES;
-  const small = await shrinkFailure(failing, { run: runOnThisThread(failed.design), budget });
+  const small = await shrinkFailure(failing, { run: runNamed(failed.design, "its shrinking"), budget });
   if ("otherFingerprint" in small)
     return () =>
       `${head} broke a promise, but not when it was repeated: the tested code is not deterministic. faultline run finds where the runs begin to differ.`;
@@ -71,6 +73,13 @@ function toFailingRun(failed: FailedTest): FailingRun | undefined {
   return finding && { ...failed, finding, designWord: wordFor(plan.topology) ?? plan.topology };
 }
 
+/** Returns a runner whose runs are named if they hang. @param within says what they are a part of */
+export function runNamed(design: Topology, within: string): ReturnType<typeof runOnThisThread> {
+  const run = runOnThisThread(design);
+  return (plan, ...rest) => nameIfStopped(`${headOf(plan)}, in ${within}`, () => run(plan, ...rest));
+}
+
+/** Names a run by its scenario, its design and its seed. */
 function headOf({ scenario, topology, seed }: Plan): string {
   return `${scenario} on ${topology}, seed ${seed}`;
 }

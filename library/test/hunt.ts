@@ -1,5 +1,4 @@
 import type { HuntResult } from "../../hunt/hunt-result.ts";
-import { runOnThisThread } from "../../hunt/plan-runner.ts";
 import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
 import { readKnownCases } from "../../hunt/known-cases.ts";
@@ -9,7 +8,7 @@ import { refuseForeignFile } from "../../files/command-outputs.ts";
 import { checkOutput, writeOutput } from "../../files/output-file.ts";
 import { reportPage } from "../../files/report-page.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
-import { DEFAULT_CASES, DEFAULT_TRIES, UNKNOWN_FILE, type FailureOptions } from "./failure.ts";
+import { DEFAULT_CASES, DEFAULT_TRIES, runNamed, UNKNOWN_FILE, type FailureOptions } from "./failure.ts";
 import { designNamed, wordFor } from "../../loading/subjects.ts";
 
 interface HuntSettings extends FailureOptions {
@@ -43,7 +42,7 @@ export async function huntOnThisThread(
     workers: 1,
     search: { runs, seconds: Infinity },
     shrinking: { runs: tries },
-    run: runOnThisThread(design),
+    run: runNamed(design, `the hunt with seed ${seed}`),
     onCounted: (attempt) => recorder?.noteRun(attempt),
     onCase: recorder?.addFinding.bind(recorder),
   });

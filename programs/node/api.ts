@@ -10,7 +10,7 @@ export interface NodeOptions {
    */
   readonly file: string | URL;
   readonly args?: readonly string[];
-  /** The program sees no other variables, apart from HOME. */
+  /** The program sees no other variables, apart from HOME. TZ and LANG replace the defaults UTC and en-US. */
   readonly env?: Readonly<Record<string, string>>;
   /** The folders that lie on the node's simulated disk. They are empty at first. Default: "/data". */
   readonly disk?: string | readonly string[];
@@ -159,6 +159,8 @@ export interface Sim {
 
 /** What has been tested. */
 export interface SimulationReport {
+  /** The file system that was simulated. A pass on ext4 says nothing about weaker ones. */
+  readonly fileSystem: "ext4" | "posix";
   /** For each seed, a hash of all that happened. It repeats with the same version of Node and the same packages. */
   readonly fingerprints: readonly string[];
   /** The numbers of injected faults and of crashes that `onCrash` tolerated, in all seeds together. */

@@ -3,6 +3,7 @@ import { usualFunction } from "../../checkers/formats/usual-names.ts";
 import { HistoryError, operationsOf, type HistoryEntry, type Operation } from "../../checkers/history.ts";
 import { isEvidence, judge } from "../../checkers/judge-history.ts";
 import { render } from "../../messages/render.ts";
+import type { LedgerRow } from "../../runs/results/ledger.ts";
 import type { Duration } from "../../host/time.ts";
 import { describeError } from "../../sim/failure.ts";
 import type { OperationToRecord, Outcome } from "./api.ts";
@@ -48,15 +49,27 @@ export function evidenceOf(failure: Failure | undefined): {
 /** What a read finds in a store to which nothing has been written, as JSON. */
 const EMPTY = /^(null|0|""|\[\]|\{\})$/;
 
+/** A row of a simulation's ledger, which one of its seeds must close. */
+export interface OwedRow extends LedgerRow {
+  /** Says what has happened in no seed. */
+  readonly missing: string;
+}
+
 /**
- * If a function has always ended in an error and no read has found anything, returns the first such error. Models
- * accept that history, although the client may just have a wrong address.
+ * Returns the row that asks for some data in the store. Models accept a history in which nothing was ever written,
+ * although the client may just have a wrong address.
+ *
+ * @param isHandedOver whether the test judges the entries itself, and so may have a use for reads alone
  */
-export function fruitlessError(entries: readonly HistoryEntry[]): HistoryEntry | undefined {
+function findDataRow(entries: readonly HistoryEntry[], isHandedOver: boolean): OwedRow {
   const succeeded = entries.filter(({ type }) => type === "ok");
-  if (succeeded.some(({ value }) => !EMPTY.test(JSON.stringify(value ?? null)))) return undefined;
   const working = new Set(succeeded.map(({ f }) => f));
-  return entries.find(({ type, f }) => type === "info" && !working.has(f));
+  const failed = entries.find(({ type, f }) => type !== "invoke" && !working.has(f));
+  const hasData = succeeded.some(({ value }) => !EMPTY.test(JSON.stringify(value ?? null)));
+  const hasChanged = isHandedOver || succeeded.some(({ f }) => usualFunction(f) !== "read");
+  const reason = failed === undefined ? "Record the writes too." : `Its error: ${failed.error ?? ""}`;
+  const missing = `in no seed did a ${failed?.f ?? "write"} succeed, or a read find anything. ${reason}`;
+  return { kind: "work", name: "data", done: hasData || (hasChanged && failed === undefined), missing };
 }
 
 /** The operations that a test records. */
@@ -71,10 +84,17 @@ export class History {
   private readonly periods = new Map<number, number | undefined>();
   /** Why the first result that is missing from the entries could not be recorded. */
   private unrecorded: Error | undefined;
+  /** One row for each history that a model has accepted after a fault. */
+  private readonly readRows: OwedRow[] = [];
 
   constructor(world: ProgramWorld, faults: Faults) {
     this.world = world;
     this.faults = faults;
+  }
+
+  /** What the recorded operations owe before they prove anything. */
+  get ledger(): OwedRow[] {
+    return this.entries.length === 0 ? [] : [findDataRow(this.entries, this.judged === Infinity), ...this.readRows];
   }
 
   /** Returns the entries to a test that may judge them by itself, also those that are added later. */
@@ -144,7 +164,10 @@ export class History {
     if (options.results === "check" && this.unrecorded !== undefined) throw this.unrecorded;
     const operations = operationsOf(this.entries.map((entry) => ({ ...entry, f: usualFunction(entry.f) })));
     const { verdict, violations, unknown, count } = judgeRecorded(model, operations, options);
-    if (verdict === "valid") return this.requireRecovery(model, operations);
+    if (verdict === "valid") {
+      this.oweRead(model, operations);
+      return this.requireRecovery(model, operations);
+    }
     const [first] = violations;
     if (first === undefined) {
       throw new CheckError(
@@ -161,14 +184,20 @@ export class History {
     throw new CheckError([`the history breaks the model ${name}`, ...sentences].join("\n  "), first.kind, times);
   }
 
+  /** Reads from before the first fault cannot show what the faults have done. */
+  private oweRead(model: HistoryModel, operations: readonly Operation[]): void {
+    const [first] = this.faults.struck;
+    if (first === undefined) return;
+    const done = operations.some((each) => isEvidence(model, each) && isAnswered(each) && each.completed > first.time);
+    const missing = "in no seed was anything read after a fault. Record a read before sim.check().";
+    this.readRows.push({ kind: "final-read", name: "after-fault", done, missing });
+  }
+
   /** Fails if all reads after the faults have failed. Models accept errors, so a destroyed store would pass them. */
   private requireRecovery(model: HistoryModel, operations: readonly Operation[]): void {
     const { period } = this.faults;
     const reads = operations.filter((each) => this.periods.get(each.start) === period && isEvidence(model, each));
     const last = reads.at(-1);
-    // A lock that is taken, or a queue that is empty, has answered although the operation fails.
-    const isAnswered = ({ f, outcome }: Operation): boolean =>
-      outcome === "ok" || (outcome === "fail" && REFUSABLE.has(f));
     if (last === undefined || reads.some(isAnswered)) return;
     const { f, error = "" } = last;
     throw new CheckError(
@@ -203,6 +232,11 @@ export class History {
       ...outcome,
     });
   }
+}
+
+/** A lock that is taken, or a queue that is empty, has answered although the operation fails. */
+function isAnswered({ f, outcome }: Operation): boolean {
+  return outcome === "ok" || (outcome === "fail" && REFUSABLE.has(f));
 }
 
 /** Like `judge`, but its advice names the option of `sim.check` instead of the flag of the command. */

@@ -1,5 +1,5 @@
 import promised from "node:timers/promises";
-import type { HistoryEntry } from "../../checkers/history.ts";
+import { nameIfStopped } from "../../host/nodejs/name-if-stopped.ts";
 import type { RunningTest } from "../../host/nodejs/running-test.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { DeadlockFailure } from "../../sim/failure.ts";
@@ -7,7 +7,7 @@ import type { Sim } from "./api.ts";
 import { errorText } from "./failure/error-text.ts";
 import { describeOpenThings } from "./failure/open-things.ts";
 import { Faults, type StruckFault } from "./faults/faults.ts";
-import { History } from "./history.ts";
+import { History, type OwedRow } from "./history.ts";
 import type { JournalEntry, Observation } from "./journal.ts";
 import { TEST, type SimulateSettings } from "./options.ts";
 import { restoreBuiltIns } from "./patches/built-ins.ts";
@@ -35,7 +35,7 @@ export interface Run {
   readonly entries: readonly JournalEntry[];
   readonly observations: readonly Observation[];
   readonly faults: readonly StruckFault[];
-  readonly history: readonly HistoryEntry[];
+  readonly ledger: readonly OwedRow[];
   readonly variant: Variant;
   readonly crashes: number;
   /**
@@ -45,7 +45,7 @@ export interface Run {
   readonly suspects: readonly string[];
 }
 
-type Summary = Pick<Run, "fingerprint" | "observations" | "history" | "crashes">;
+type Summary = Pick<Run, "fingerprint" | "observations" | "ledger" | "crashes">;
 
 /** How a run differs from the one of its seed. */
 export interface Variant {
@@ -58,12 +58,23 @@ export interface Variant {
 export const AS_DRAWN: Variant = { omitted: new Set(), salt: 0 };
 
 /** Starts the nodes, and runs the test on a machine beside them. The patches must be in place. */
-export async function runSeed(
+export function runSeed(
   settings: SimulateSettings,
   test: TestFunction,
   seed: number,
   variant = AS_DRAWN,
   watching: Watching = {},
+): Promise<Run> {
+  const name = `seed ${seed} of simulate in ${settings.test.file}; FAULTLINE_SEED=${seed} repeats it`;
+  return nameIfStopped(name, () => runVariant(settings, test, seed, variant, watching));
+}
+
+async function runVariant(
+  settings: SimulateSettings,
+  test: TestFunction,
+  seed: number,
+  variant: Variant,
+  watching: Watching,
 ): Promise<Run> {
   settings.signal?.throwIfAborted();
   const world = new ProgramWorld(
@@ -78,7 +89,7 @@ export async function runSeed(
   const summarize = (): Summary => ({
     fingerprint: journal.fingerprint(),
     observations: [...journal.observations],
-    history: [...history.entries],
+    ledger: history.ledger,
     crashes: world.crashes,
   });
   let summary: Summary | undefined;

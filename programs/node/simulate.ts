@@ -1,13 +1,13 @@
 import { join } from "node:path";
-import type { HistoryEntry } from "../../checkers/history.ts";
 import { requireAwait } from "../../host/nodejs/require-await.ts";
+import { findOpenRows } from "../../runs/results/ledger.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { SimulateOptions, SimulationReport, Sim } from "./api.ts";
 import { describeDifference, describeFailure } from "./failure/describe.ts";
 import { writePage } from "./failure/page.ts";
 import { plainError, plainText } from "./failure/plain-text.ts";
 import { shrinkFaults } from "./faults/shrink.ts";
-import { fruitlessError } from "./history.ts";
+import type { OwedRow } from "./history.ts";
 import { forgetOwnFiles } from "./loader/file-cache.ts";
 import { forgetResolutions } from "./loader/resolve.ts";
 import { demand, simulateSettingsOf, type SimulateSettings } from "./options.ts";
@@ -60,9 +60,9 @@ export async function simulate(options: SimulateOptions, test: (sim: Sim) => unk
 
 async function runSeeds(settings: SimulateSettings, test: TestFunction): Promise<SimulationReport> {
   const { first, count } = settings.seeds;
-  const report = { fingerprints: [] as string[], faults: 0, crashes: 0 };
+  const report = { fileSystem: settings.fileSystem, fingerprints: [] as string[], faults: 0, crashes: 0 };
   // In one seed, faults may make every write fail. The test fails for that only if it happens in all seeds.
-  let fruitless: HistoryEntry | undefined;
+  const ledger: OwedRow[] = [];
   // The leftover work that a watched run has found harmless. Later seeds need no second run for the same work.
   const harmless = new Set<string>();
   for (let seed = first; seed < first + count; seed++) {
@@ -80,13 +80,13 @@ async function runSeeds(settings: SimulateSettings, test: TestFunction): Promise
     report.fingerprints.push(run.fingerprint);
     report.faults += run.faults.length;
     report.crashes += run.crashes;
-    if (seed === first || fruitless !== undefined) fruitless = fruitlessError(run.history);
+    ledger.push(...run.ledger);
   }
   await drawPage(settings, test, { seed: first, variant: AS_DRAWN, failure: undefined });
-  if (fruitless === undefined) return report;
-  const { f, error = "" } = fruitless;
-  const message = `Nothing was tested: in no seed did a ${f} succeed, or a read find anything. Its error: ${error}`;
-  throw new SimulationError(message, first + count - 1, undefined);
+  const open = findOpenRows(ledger);
+  if (open.length === 0) return report;
+  const lines = ledger.filter((row) => open.includes(row)).map(({ missing }) => `Nothing was tested: ${missing}`);
+  throw new SimulationError(lines.join("\n"), first + count - 1, undefined);
 }
 
 function requireSame(one: Run, other: Run): void {

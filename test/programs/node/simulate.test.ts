@@ -155,6 +155,27 @@ test("a write that fails in every seed is no pass, unless a read has seen it", a
   expect((await writes(({ seed }) => (seed === 2 ? 1 : null))).fingerprints).toHaveLength(3);
 });
 
+test("a history in which every write was refused, or none was recorded, is no pass", async () => {
+  const reads = (sim: Sim) => sim.record({ f: "read" }, () => null).then(() => sim.check("register"));
+  const refused = (sim: Sim) =>
+    sim
+      .record({ f: "write", value: 1, failed: () => true }, () => Promise.reject(new Error("403")))
+      .then(() => reads(sim));
+  for (const run of [reads, refused]) expect((await failureOf(valueIn(run))).message).toMatch(/^Nothing was tested/);
+});
+
+test("a history whose reads all came before the first fault is no pass", async () => {
+  const readsEarly = async (sim: Sim): Promise<void> => {
+    await sim.record({ f: "write", value: 1 }, () => undefined);
+    await sim.record({ f: "read" }, () => 1);
+    sim.powerLoss("a");
+    await sim.restart("a");
+    sim.check("register");
+  };
+  const { message } = await failureOf(valueIn(readsEarly, { nodes: { a: script("setInterval(() => {}, 1000)") } }));
+  expect(message).toMatch(/^Nothing was tested: in no seed was anything read after a fault/);
+});
+
 test("a test that ends before its drawn faults is no pass", async () => {
   const forgets = (sim: Sim) => void sim.randomFaults({ duration: 30_000 });
   const { message } = await failureOf(valueIn(forgets, { nodes: careless() }));
