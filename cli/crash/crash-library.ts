@@ -37,6 +37,7 @@ const REPORTERS = new Map([
 /** The result of one file. */
 interface Result extends TestedFile {
   readonly testCase: TestCase;
+  readonly exitCode: number;
 }
 
 /** Tests users' libraries: `faultline crash ./workload.mjs`. @returns the exit code */
@@ -83,7 +84,8 @@ export async function crashLibraries(
     if (file === "") context.out.write(document);
     else writeOutput(file, document);
   }
-  return results.some(({ testCase }) => testCase.outcome !== undefined) ? ExitCode.VIOLATION : ExitCode.AS_EXPECTED;
+  const occurs = (code: number): boolean => results.some(({ exitCode }) => exitCode === code);
+  return [ExitCode.VIOLATION, ExitCode.UNKNOWN].find(occurs) ?? ExitCode.AS_EXPECTED;
 }
 
 /** Returns the file for each wanted document, or "" for the terminal. @throws UsageError */
@@ -110,16 +112,17 @@ async function crashLibrary(
 ): Promise<Result> {
   // Loaded first, because it replaces functions that the library may copy when it is loaded.
   const { runTest } = await import("../../programs/crash/crash-test.ts");
-  const { CrashTestError, messageIn, OptionError, timelineOf } =
+  const { CrashTestError, isUndecided, messageIn, OptionError, timelineOf } =
     await import("../../programs/crash/crash-test-error.ts");
   const options = await load(path);
   const begun = performance.now();
   let outcome: JunitResult | undefined;
+  let exitCode: number = ExitCode.AS_EXPECTED;
   let told = "";
   let timeline: Timeline | undefined;
   out.write(`${out.bold(printable(path))}\n`);
   try {
-    const { report, notes, escapes } = await runTest({
+    const { report, remarks: said } = await runTest({
       ...options,
       ...given,
       signal: interrupted,
@@ -128,9 +131,10 @@ async function crashLibrary(
       },
     });
     if (err.interactive) err.write(CLEAR_LINE);
-    const { calls, states, faults } = report;
+    const { calls, states, faults, fileSystem } = report;
     const survived = out.say("console-crash-survived", { calls, states, faults });
-    const remarks = [...escapes, ...notes].map((remark) => `- ${printable(wordsOf(remark, out.language))}`);
+    const words = [out.say(`console-crash-on-${fileSystem}`), ...said.map((each) => wordsOf(each, out.language))];
+    const remarks = words.map((remark) => `- ${printable(remark)}`);
     told = [survived, ...remarks].join("\n");
     out.write([`  ${survived} ${out.green("✔")}`, ...remarks.map((line) => `  ${line}`), ""].join("\n"));
   } catch (error) {
@@ -142,7 +146,11 @@ async function crashLibrary(
       told = messageIn(error, (piece) => wordsOf(piece, out.language));
       timeline = timelineOf(error);
       const [title = "", ...details] = told.split("\n").map(printable);
-      out.write([`  ${out.red(title)}`, ...details.map((line) => `  ${line}`.trimEnd()), ""].join("\n"));
+      exitCode = isUndecided(error) ? ExitCode.UNKNOWN : ExitCode.VIOLATION;
+      const heading = isUndecided(error)
+        ? out.yellow(out.say("console-crash-undecided", { reason: title }))
+        : out.red(title);
+      out.write([`  ${heading}`, ...details.map((line) => `  ${line}`.trimEnd()), ""].join("\n"));
       const [message = ""] = error.message.split("\n");
       // If no case failed, the test itself is wrong, not the library.
       const element = error.only === undefined ? "error" : "failure";
@@ -151,7 +159,7 @@ async function crashLibrary(
   }
   const time = (performance.now() - begun) / 1_000;
   const testCase = { classname: "crash", name: path, time, outcome, output: outcome === undefined ? told : undefined };
-  return { path, text: told, timeline, testCase };
+  return { path, text: told, timeline, testCase, exitCode };
 }
 
 async function load(path: string): Promise<CrashTestOptions<unknown>> {

@@ -22,7 +22,10 @@ export interface Timer {
   readonly _destroyed?: boolean;
   readonly _repeat?: number | null;
   readonly _idleTimeout?: number;
+  readonly _timerArgs?: readonly unknown[];
+  _onTimeout?(...args: readonly unknown[]): void;
   hasRef(): boolean;
+  close(): void;
 }
 
 /**
@@ -56,6 +59,20 @@ export class Background {
       if (!endsSoon || waited > MAX_MILLISECONDS) return false;
       await new Promise((resolve) => startTimer(resolve, POLL_MILLISECONDS));
     }
+  }
+
+  /**
+   * Runs the timers at once for which {@link finish} does not wait: intervals, and those that keep no process alive. Most
+   * of them only guard or measure, and running them tells those from a compaction.
+   */
+  async fireRemainingTimers(): Promise<void> {
+    for (const timer of this.timers) {
+      if (timer._destroyed === true) continue;
+      timer._onTimeout?.(...(timer._timerArgs ?? []));
+      if (!timer._repeat) timer.close();
+    }
+    this.timers.length = 0;
+    await this.finish();
   }
 
   stop(): void {

@@ -26,6 +26,8 @@ export class Checks {
   faults = 0;
   /** Whether `check` has timed out on some disk. Waiting for the timeout on further disks would take minutes. */
   hangs = false;
+  /** Says which harm the test has caught when it was done on purpose. */
+  control: Translatable | undefined;
   private readonly stage: Stage;
   private readonly settings: CrashTestSettings;
   private readonly calls: number;
@@ -49,7 +51,17 @@ export class Checks {
   get report(): CrashTestReport {
     const { calls, states, faults } = this;
     const [notes, escapes] = [[...this.noted.keys()], [...this.stage.escapes.keys()]];
-    return { calls, states, checks: this.judged.size, faults, notes, escapes };
+    const control = this.control === undefined ? "" : formatMessage(this.control);
+    return {
+      fileSystem: this.settings.fileSystem,
+      calls,
+      states,
+      checks: this.judged.size,
+      faults,
+      control,
+      notes,
+      escapes,
+    };
   }
 
   /** Records that something was sampled or left out. */

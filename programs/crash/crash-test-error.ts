@@ -1,5 +1,6 @@
 import { formatMessage, type Translatable } from "../../host/text/translatable.ts";
 import { outcomeInEnglish, type OutcomeLine } from "../../runs/crash/states/outcome-texts.ts";
+import { findOpenRows, type LedgerRow } from "../../runs/results/ledger.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Thrown if saved data does not survive, or if the test is set up in a way that allows no verdict. */
@@ -23,6 +24,7 @@ export type Line = readonly Piece[];
 interface Explanation {
   readonly lines: readonly Line[];
   readonly timeline: (() => Timeline) | undefined;
+  readonly isUndecided: boolean;
 }
 
 /** Explanations are not stored on the errors, because test runners print every field of an error. */
@@ -31,11 +33,30 @@ const explanations = new WeakMap<CrashTestError, Explanation>();
 /** Creates an error whose message can be translated. @param timeline returns how the failure came about */
 export function explained(
   lines: readonly Line[],
-  options: { readonly only?: string; readonly cause?: unknown; readonly timeline?: () => Timeline } = {},
+  options: { readonly only?: string; readonly cause?: unknown } & Partial<Omit<Explanation, "lines">> = {},
 ): CrashTestError {
   const error = new CrashTestError(joined(lines, inEnglish), options);
-  explanations.set(error, { lines, timeline: options.timeline });
+  explanations.set(error, { lines, timeline: options.timeline, isUndecided: options.isUndecided ?? false });
   return error;
+}
+
+/** A row of a crash test's ledger. */
+export interface OwedRow extends LedgerRow {
+  /** Says what is missing, and how to add it. */
+  readonly remedy: readonly Line[];
+}
+
+/** @throws CrashTestError that leaves the test undecided, if a row is open */
+export function requireRows(rows: readonly OwedRow[]): void {
+  const open = findOpenRows(rows);
+  if (open.length === 0) return;
+  const lines = rows.filter((row) => open.includes(row)).flatMap(({ remedy }) => remedy);
+  throw explained(lines, { isUndecided: true });
+}
+
+/** Whether a test has found no loss, but still owes something for a pass. */
+export function isUndecided(error: CrashTestError): boolean {
+  return explanations.get(error)?.isUndecided === true;
 }
 
 /** Returns the message of an error in another language. @param say translates a part of it */

@@ -6,7 +6,7 @@
  *    simulated disk (disk/), which knows what is synced and what is not.
  * 2. The stage (stage.ts) runs `setup`, `workload` and `check`, each as a simulated process. The workload runs once
  *    without faults, and the disk is copied after each of its calls (recording.ts).
- * 3. verify.ts refuses a test that could not fail, such as one whose library answers from memory.
+ * 3. verify.ts leaves a test undecided that could not fail, such as one whose library answers from memory.
  * 4. explorer.ts kills the process and cuts the power at each copy. faults.ts repeats the workload with a failing call.
  *    `check` then runs on what is left, once for each distinct disk (checks.ts).
  * 5. judge.ts accepts the last acknowledged value and those under way. explain/ turns anything else into a message.
@@ -15,10 +15,11 @@
  */
 import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { formatMessage, msg, type Translatable } from "../../host/text/translatable.ts";
+import { fixSharedRegion } from "../region/fix-region.ts";
 import { Baseline } from "./baseline.ts";
 import { caseCode, parseCase } from "./case-code.ts";
 import { Checks } from "./checks.ts";
-import { CrashTestError, explained } from "./crash-test-error.ts";
+import { CrashTestError, explained, requireRows, type Line, type OwedRow } from "./crash-test-error.ts";
 import { nativeCode, watchEscapes } from "./escapes.ts";
 import { describeFailure } from "./explain/message.ts";
 import { Explorer } from "./explorer.ts";
@@ -28,8 +29,14 @@ import { releaseIfIdle, watchLeftovers } from "./leftovers.ts";
 import { replaceFunctions } from "./node-fs/replace-functions.ts";
 import { replaceExit, replaceProcess } from "./node-fs/replace-process.ts";
 import { replaceRequire } from "./node-fs/replace-require.ts";
-import { endProcesses } from "./node-fs/scope.ts";
-import { crashTestSettingsOf, type CrashTestOptions, type CrashTestReport, type CrashTestSettings } from "./options.ts";
+import { callingProcess, endProcesses } from "./node-fs/scope.ts";
+import {
+  crashTestSettingsOf,
+  type CrashTestOptions,
+  type CrashTestReport,
+  type CrashTestSettings,
+  type Unseen,
+} from "./options.ts";
 import { numberedCalls } from "./recording.ts";
 import { catchUnhandled } from "./run-program.ts";
 import { Stage } from "./stage.ts";
@@ -48,14 +55,16 @@ if (isSupported()) {
   watchEscapes();
 }
 
+const LEFT_WORK = msg`the library was still at work after the workload, which was not tested: let the workload wait for it`;
+
 /** Tests run one at a time, because each replaces the process's handlers for uncaught errors. */
 let previous: Promise<unknown> = Promise.resolve();
 
 /** A test that has passed, with the report's texts in a form that can be translated. */
 export interface Passed {
   readonly report: CrashTestReport;
-  readonly notes: readonly Translatable[];
-  readonly escapes: readonly Translatable[];
+  /** The control, the escapes and the notes. */
+  readonly remarks: readonly Translatable[];
 }
 
 /**
@@ -69,13 +78,7 @@ export async function crashTest<T>(options: CrashTestOptions<T>): Promise<CrashT
   const caller = new Error("for its stack");
   Error.captureStackTrace(caller, crashTest);
   try {
-    const { report } = await requireAwait("crashTest", runTest(options));
-    // Emit a warning too, because few users read the returned report.
-    if (report.escapes.length > 0) {
-      const text = `crashTest passed, but did not see all that the library does: ${report.escapes.join("; ")}`;
-      process.emitWarning(text, "CrashTestWarning");
-    }
-    return report;
+    return (await requireAwait("crashTest", runTest(options))).report;
   } catch (error) {
     // Test runners show the source of the first stack frame, so make that frame the user's call of `crashTest`.
     if (error instanceof CrashTestError) error.stack = (caller.stack ?? "").replace(/^.*$/m, () => String(error));
@@ -95,6 +98,7 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
     replaceExit();
     watchLeftovers();
     const stopCatching = catchUnhandled();
+    const restoreRegion = fixSharedRegion(() => callingProcess() !== undefined);
     try {
       const stage = new Stage(settings);
       return await test(stage, settings).finally(() => {
@@ -103,6 +107,7 @@ export function runTest<T>(options: CrashTestOptions<T>): Promise<Passed> {
         if (failedAssertion !== undefined) throw failedAssertion;
       });
     } finally {
+      restoreRegion();
       stopCatching();
       endProcesses();
       Reflect.set(process, "exit", exit);
@@ -128,14 +133,35 @@ async function test(stage: Stage, settings: CrashTestSettings): Promise<Passed> 
   }
   // Check again, because a library may start a thread only during recovery or after a fault.
   verifyContained(stage);
-  if (stage.leftTimer || recording.simulatedProcess.disk.changes > recording.changes) {
-    checks.note(
-      msg`the library was still at work after the workload, which was not tested: let the workload wait for it`,
-    );
-  }
+  const hasLeftWork = await stage.hasLeftWork(recording);
   const escapes = [...[...stage.escapes.values()].map(({ text }) => text), ...nativeCode()];
+  requireRows(listOwedWork(baseline, hasLeftWork, escapes));
+  if (hasLeftWork) checks.note(LEFT_WORK);
   const report = { ...checks.report, escapes: escapes.map((text) => formatMessage(text)) };
-  return { report, notes: checks.notes, escapes };
+  return { report, remarks: [checks.control ?? [], escapes, checks.notes].flat() };
+}
+
+/** Returns the rows of the ledger that are known only at the end of a test. */
+function listOwedWork(
+  { settings, checks }: Baseline,
+  hasLeftWork: boolean,
+  escapes: readonly Translatable[],
+): OwedRow[] {
+  const { states, faults } = checks.report;
+  const acceptable = (name: Unseen, isOpen: boolean, lines: readonly Line[]): OwedRow => ({
+    kind: "work",
+    name,
+    done: !isOpen || settings.accept.includes(name),
+    remedy: [...lines, [msg`If that cannot harm the saved data, add "${name}" to the option accept, which is a list.`]],
+  });
+  return [
+    { kind: "work", name: "case", done: states + faults > 0, remedy: [[msg`no crash and no fault was tried`]] },
+    acceptable("leftover-work", hasLeftWork, [[LEFT_WORK]]),
+    acceptable("escapes", escapes.length > 0, [
+      [msg`the library does a part of its work where the test cannot see it:`],
+      ...escapes.map((text) => ["- ", text]),
+    ]),
+  ];
 }
 
 async function explore(baseline: Baseline): Promise<Failure | undefined> {

@@ -6,5 +6,6 @@ export type {
   CrashTestReport,
   FileSystemModel,
   SavePromise,
+  Unseen,
   WorkloadContext,
 } from "./options.ts";

@@ -34,6 +34,16 @@ export type SavePromise = "durable" | "whole";
  */
 export type FileSystemModel = "ext4" | "posix";
 
+/**
+ * What a crash test cannot see. It leaves the test undecided.
+ *
+ * - `leftover-work`: the library is still at work after the workload, or has set a timer for more.
+ * - `escapes`: it uses a thread, another program, native code, or files outside the test's folder.
+ */
+export type Unseen = "leftover-work" | "escapes";
+
+const UNSEEN: readonly unknown[] = ["leftover-work", "escapes"] satisfies Unseen[];
+
 /** The options of {@link crashTest}. `T` is the type of the values that the workload saves. */
 export interface CrashTestOptions<T> {
   /** Saves values with the library under test. It runs many times, each time on a new disk. */
@@ -61,6 +71,8 @@ export interface CrashTestOptions<T> {
    * workload must then work on a folder that has data. Default: false.
    */
   readonly resume?: boolean;
+  /** What the test may leave unseen and still pass. Default: nothing. */
+  readonly accept?: readonly Unseen[];
   /** Tries a single case, which the message of a failure names. */
   readonly only?: string | undefined;
   /** Ends the test early: it then throws the reason of the signal. */
@@ -71,6 +83,8 @@ export interface CrashTestOptions<T> {
 
 /** What a test has tried. */
 export interface CrashTestReport {
+  /** The file system that was simulated. A pass on ext4 says nothing about weaker ones. */
+  readonly fileSystem: FileSystemModel;
   /** The number of the workload's calls that change or sync the disk. */
   readonly calls: number;
   /** The number of disk states in which `check` had to find a saved value. */
@@ -79,9 +93,11 @@ export interface CrashTestReport {
   readonly checks: number;
   /** The number of runs in which a fault of the disk was injected into a call. */
   readonly faults: number;
+  /** Which harm, done on purpose, has shown that the test can fail, in English. */
+  readonly control: string;
   /** What was only sampled, or left out, in English. */
   readonly notes: readonly string[];
-  /** What the library did beyond the reach of the simulation, such as starting a thread, in English. */
+  /** The escapes that the option `accept` has let pass, such as starting a thread, in English. */
   readonly escapes: readonly string[];
 }
 
@@ -105,6 +121,7 @@ export const OPTION_NAMES: ReadonlySet<string> = new Set<keyof CrashTestOptions<
   "faults",
   "states",
   "resume",
+  "accept",
   "only",
   "signal",
   "onProgress",
@@ -128,7 +145,10 @@ export function crashTestSettingsOf<T>(options: CrashTestOptions<T>): CrashTestS
     const words = valid.map((each) => JSON.stringify(each));
     throw new OptionError(msg`'${name}' must be ${words.slice(0, -1).join(", ")} or ${words.at(-1) ?? ""}`);
   }
-  const { states = 2_000 } = options;
+  const { states = 2_000, accept = [] } = options;
+  if (!Array.isArray(accept) || !accept.every((each) => UNSEEN.includes(each))) {
+    throw new OptionError(msg`'accept' must be a list with "leftover-work", "escapes" or both`);
+  }
   if (!Number.isSafeInteger(states) || states < 1) {
     throw new OptionError(msg`'${"states"}' must be a whole number from 1`);
   }
@@ -140,5 +160,5 @@ export function crashTestSettingsOf<T>(options: CrashTestOptions<T>): CrashTestS
     resume: false,
   } as const;
   const present = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined));
-  return { ...defaults, ...(present as unknown as CrashTestOptions<unknown>), states };
+  return { ...defaults, ...(present as unknown as CrashTestOptions<unknown>), states, accept };
 }

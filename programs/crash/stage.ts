@@ -1,3 +1,4 @@
+import fs from "node:fs";
 import { copyVolume } from "../../sim/fs/copy-volume.ts";
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
 import { volumeOptions } from "../../sim/fs/virtual-disk.ts";
@@ -7,6 +8,7 @@ import { settled, withFolders } from "./disk/power-loss.ts";
 import { FOLDER, ROOT, TEMPORARY } from "./disk/root.ts";
 import { SimulatedDisk } from "./disk/simulated-disk.ts";
 import { createDiskContext, type DiskContext } from "./disk/disk-context.ts";
+import { filesOf } from "./folder-content.ts";
 import { beginProcess, type Escape, type SimulatedProcess } from "./node-fs/scope.ts";
 import type { CrashTestSettings } from "./options.ts";
 import { keep } from "./outcome.ts";
@@ -28,13 +30,13 @@ export class Stage {
   readonly world: DiskContext;
   /** What any of the programs did beyond the simulation. */
   readonly escapes = new Map<string, Escape>();
-  /** Whether the workload left a timer that the test did not wait for. */
-  leftTimer = false;
   private readonly settings: CrashTestSettings;
   /** The disk before the workload. */
   private start: Volume;
   /** How long the workload takes without faults, and whether it goes on working after it has returned. */
   private usual = { milliseconds: 0, lingers: false };
+  /** What the recorded workload went on to do after it had returned, and whether the test could wait for all of it. */
+  private left: { readonly background: Background; readonly isFinished: boolean } | undefined;
 
   constructor(settings: CrashTestSettings) {
     this.settings = settings;
@@ -70,12 +72,35 @@ export class Stage {
     const program = async (): Promise<void> => {
       await this.workload(recorder, FOLDER);
       returnedAfter = recorder.calls.length;
-      this.leftTimer = !(await background.finish());
+      this.left = { background, isFinished: await background.finish() };
     };
     const recording = recorder.end(await runProgram(simulatedProcess, program, Infinity));
     background.stop();
     this.usual = { milliseconds: (process.uptime() - begun) * 1_000, lingers: recording.calls.length > returnedAfter };
     return recording;
+  }
+
+  /** Whether the recorded workload has left work that no crash has met. Call this last, because it runs that work. */
+  async hasLeftWork({ simulatedProcess, changes }: ProgramRecording): Promise<boolean> {
+    if (this.left?.isFinished !== true) return true;
+    const { background } = this.left;
+    await runProgram(simulatedProcess, () => background.fireRemainingTimers());
+    return simulatedProcess.disk.changes > changes;
+  }
+
+  /** Returns a copy of a disk on which each byte of the test's files is wrong. */
+  async garble(volume: Volume): Promise<Volume> {
+    const { simulatedProcess } = this.begin(this.copy(volume), "no points");
+    await runProgram(simulatedProcess, () => {
+      for (const [name, content] of filesOf(volume)) {
+        if (content !== undefined)
+          fs.writeFileSync(
+            `${FOLDER}/${name}`,
+            content.map((byte) => ~byte),
+          );
+      }
+    });
+    return simulatedProcess.disk.snapshot();
   }
 
   /** Runs the workload again, with a fault or on a disk that a crash has left. */

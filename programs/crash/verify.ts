@@ -3,8 +3,8 @@ import { msg, type Translatable } from "../../host/text/translatable.ts";
 import type { Volume } from "../../sim/fs/volume.ts";
 import { isWithin } from "../files/resolve-path.ts";
 import type { Baseline } from "./baseline.ts";
-import { explained, type CrashTestError, type Line } from "./crash-test-error.ts";
-import { isNumbered, onlyReads } from "./disk/disk-call.ts";
+import { explained, requireRows, type CrashTestError, type Line } from "./crash-test-error.ts";
+import { isNumbered } from "./disk/disk-call.ts";
 import { ROOT } from "./disk/root.ts";
 import { codeOf, isSimulatedError } from "./disk/system-error.ts";
 import { nativeCode } from "./escapes.ts";
@@ -19,6 +19,10 @@ const LOAD_ANEW: Line = [
 ];
 const PER_PATH: Line = [
   msg`The library keeps an instance or data for each path in memory, which a real restart would lose.`,
+];
+
+const PLAIN_DATA: Line = [
+  msg`Pass what was saved to saved(), and return what was read from check, both as plain data.`,
 ];
 
 /** Checks that the test is able to detect a loss. @throws CrashTestError if it is not */
@@ -38,12 +42,12 @@ export async function verify(baseline: Baseline): Promise<void> {
 /** @throws CrashTestError if a thread or a program was to work in the test's folder */
 export function verifyContained({ escapes }: Stage): void {
   const reasons = [...escapes.values()].filter(({ concernsFolder }) => concernsFolder);
-  if (reasons.length === 0) return;
-  throw explained([
+  const remedy = [
     [msg`the library does a part of its work where the test cannot see it:`],
     ...reasons.map(({ text }) => ["- ", text]),
     [msg`Let it work in the thread of the test, if it has an option for that.`],
-  ]);
+  ];
+  requireRows([{ kind: "work", name: "in-folder", done: reasons.length === 0, remedy }]);
 }
 
 /** Returns the error for a program that failed although no crash or fault was tried. */
@@ -64,11 +68,11 @@ async function verifyWorkload({ stage, recording }: Baseline): Promise<void> {
     if ("error" in outcome) {
       throw broken(stage, msg`the workload failed, although nothing was wrong with the disk`, outcome.error, lines);
     }
-    throw explained([[msg`the workload changed nothing in its folder`], ...(lines ?? reasonsFor(stage))]);
+    const remedy = [[msg`the workload changed nothing in its folder`], ...(lines ?? reasonsFor(stage))];
+    requireRows([{ kind: "work", name: "change", done: false, remedy }]);
   }
-  if (saves.length === 0) {
-    throw explained([[msg`the workload never called saved(): call it with the saved value after each save`]]);
-  }
+  const remedy = [[msg`the workload never called saved(): call it with the saved value after each save`]];
+  requireRows([{ kind: "work", name: "save", done: saves.length > 0, remedy }]);
 }
 
 function hasWorked({ calls, outcome }: ProgramRecording): boolean {
@@ -78,7 +82,7 @@ function hasWorked({ calls, outcome }: ProgramRecording): boolean {
 }
 
 async function verifyCheck(baseline: Baseline): Promise<void> {
-  const { stage, recording, untouched, judge } = baseline;
+  const { stage, recording, untouched, judge, checks } = baseline;
   const last = judge.values.at(-1) as { readonly value: unknown };
   const saved = (): Volume => stage.copy(endOf(recording).volume);
   const opened = await stage.check(saved());
@@ -92,32 +96,34 @@ async function verifyCheck(baseline: Baseline): Promise<void> {
     const returned = msg`${wanted}, but check returned ${describeValue(found.value, last.value)}, without any crash`;
     throw explained([[returned], ...(lines ?? reasonLines(unseenWork(stage)))]);
   }
-  if (!sameOutcome((await stage.check(stage.untouched())).outcome, untouched)) {
-    throw explained([
-      [msg`check found saved data in the untouched folder: the library keeps it in memory.`],
-      LOAD_ANEW,
-    ]);
-  }
-  await verifyValues(baseline, opened);
+  const { outcome: rolledBack } = await stage.check(stage.untouched());
+  const inMemory = [[msg`check found saved data in the untouched folder: the library keeps it in memory.`], LOAD_ANEW];
+  requireRows([{ kind: "control", name: "restart", done: sameOutcome(rolledBack, untouched), remedy: inMemory }]);
+  checks.control = await findCaughtControl(baseline, rolledBack);
+  const blind = msg`every saved value is ${describeOutcome(untouched)}, which check also returns for an empty folder: no loss would show`;
+  requireRows([{ kind: "control", name: "loss", done: checks.control !== undefined, remedy: [[blind], PLAIN_DATA] }]);
   verifyDistinct(baseline);
   const hasWritten = recording.calls.some(({ call }) => call.kind === "write");
   if (hasWritten && !readsContent(await stage.check(saved()))) await verifyNoCache(baseline);
 }
 
 /**
- * Rejects a test in which every saved value equals the result of `check` on an empty folder, because no loss would
- * show. With the promise "whole", such a test is still useful if `check` reads files and can throw on damage.
+ * Harms the data on purpose, and returns the sentence about the mildest harm that `check` notices. A workload that only
+ * rewrites the data of its setup needs an empty folder. With the promise "whole", `check` may look for damage alone.
+ *
+ * @param rolledBack what `check` has found on the disk from before the saves
  */
-async function verifyValues({ stage, settings, judge, untouched }: Baseline, opened: ProgramRecording): Promise<void> {
-  if (!judge.values.every((value) => sameOutcome(value, untouched))) return;
-  if (settings.promise === "whole" && opened.calls.some(({ call }) => onlyReads(call))) return;
-  if (!sameOutcome((await stage.check(stage.empty())).outcome, untouched)) return;
-  throw explained([
-    [
-      msg`every saved value is ${describeOutcome(untouched)}, which check also returns for an empty folder: no loss would show`,
-    ],
-    [msg`Pass what was saved to saved(), and return what was read from check, both as plain data.`],
-  ]);
+async function findCaughtControl(baseline: Baseline, rolledBack: ProgramOutcome): Promise<Translatable | undefined> {
+  const { stage, settings, recording } = baseline;
+  const isCaught = (found: ProgramOutcome): boolean =>
+    recording.saves.some(({ value }) => !sameOutcome({ value }, found));
+  if (isCaught(rolledBack))
+    return msg`the test can fail: check noticed a disk that was rolled back to before the saves`;
+  if (isCaught((await stage.check(stage.empty())).outcome))
+    return msg`the test can fail: check noticed an emptied folder`;
+  if (settings.promise !== "whole") return undefined;
+  const { outcome } = await stage.check(await stage.garble(endOf(recording).volume));
+  return isCaught(outcome) ? msg`the test can fail: check noticed files that were overwritten with garbage` : undefined;
 }
 
 /**
@@ -130,10 +136,8 @@ function verifyDistinct({ stage, settings, untouched, recording: { saves } }: Ba
     if (!saves.every(({ value }) => isDeepStrictEqual(value, blank))) continue;
     // The workload may be one that removes the data of its setup.
     if (filesOf(stage.untouched()).size > 0 && !sameOutcome(untouched, { value: blank })) continue;
-    throw explained([
-      [msg`every saved value is ${describeValue(blank)}, so the loss of a later save would not show`],
-      [msg`Pass what was saved to saved(), and return what was read from check, both as plain data.`],
-    ]);
+    const blind = msg`every saved value is ${describeValue(blank)}, so the loss of a later save would not show`;
+    requireRows([{ kind: "control", name: "later-loss", done: false, remedy: [[blind], PLAIN_DATA] }]);
   }
 }
 
@@ -147,9 +151,9 @@ async function verifyNoCache({ stage, recording, judge, checks }: Baseline): Pro
   const last = later.at(-1) ?? first;
   const hasMoreToDo = point !== undefined && !busy && point.acknowledged < recording.saves.length;
   const knowsFuture = hasMoreToDo && !sameOutcome(first, last) && sameOutcome(await checks.peek(point.volume), last);
-  if (knowsFuture || readsContent(await stage.checkElsewhere(stage.copy(endOf(recording).volume)))) {
-    throw explained([[msg`check found saved data without reading it: the library keeps it in memory.`], LOAD_ANEW]);
-  }
+  const isCached = knowsFuture || readsContent(await stage.checkElsewhere(stage.copy(endOf(recording).volume)));
+  const remedy = [[msg`check found saved data without reading it: the library keeps it in memory.`], LOAD_ANEW];
+  requireRows([{ kind: "control", name: "restart", done: !isCached, remedy }]);
   checks.note(msg`check reads the content of no file, so damaged content would not show`);
 }
 

@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { parse } from "junit2json";
 import { afterAll, expect, test } from "vitest";
 import { say } from "../../../messages/render.ts";
@@ -19,7 +19,9 @@ test("a library that keeps its data passes", { tags: ["slow"] }, async () => {
   const { code, out, err } = await answer(`crash ${careful}`);
   expect(err).toBe("");
   const survived = saying("console-crash-survived", { calls: 10, states: /\d+/, faults: /\d+/ });
-  expect(out).toMatch(pattern`careful\.mjs\n {2}${survived} ✔\n$`);
+  expect(out).toMatch(
+    pattern`careful\.mjs\n {2}${survived} ✔\n {2}- ${saying("console-crash-on-ext4")}\n {2}- the test can fail.*\n$`,
+  );
   expect(code).toBe(0);
   expect((await answer(`crash ${careful} --lang zh-CN`)).out).toContain("已保存的数据均未丢失：10 次调用");
 });
@@ -47,7 +49,7 @@ test("a workload may import the package although none is installed near it", { t
 
 test("a pass says what was not tried", async () => {
   const { code, out } = await answer(`crash ${careless} --only 1:kill`);
-  expect(out).toContain("✔\n  - nothing was written after the first saved()");
+  expect(out).toContain("\n  - nothing was written after the first saved()");
   expect(out).toContain('\n  - only the case "1:kill" was tried');
   expect(code).toBe(0);
 });
@@ -60,6 +62,24 @@ test.each([
   const path = join(results, `${name.replaceAll(" ", "-")}.mjs`);
   writeFileSync(path, source);
   expect((await faultline(`crash ${path}`)).code).toBe(expected);
+});
+
+test("work that is left over makes the command undecided, unless another file fails", { tags: ["slow"] }, async () => {
+  const path = join(results, "late-work.mjs");
+  writeFileSync(
+    path,
+    `import { writeFileSync } from "node:fs";
+    import * as careful from ${JSON.stringify(resolve(careful))};
+    export const check = careful.check;
+    export async function workload(context) {
+      await careful.workload(context);
+      setTimeout(() => writeFileSync(context.folder + "/late", ""), 2000);
+    }`,
+  );
+  const { code, out } = await faultline(`crash ${path}`);
+  expect(out).toMatch(saying("console-crash-undecided"));
+  expect(code).toBe(2);
+  expect((await faultline(`crash ${path} ${careless}`)).code).toBe(1);
 });
 
 test("both results are in a JUnit file", { tags: ["slow"] }, async () => {

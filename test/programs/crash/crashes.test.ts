@@ -1,9 +1,10 @@
 import { chmod, open, rename, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { isUndecided } from "../../../programs/crash/crash-test-error.ts";
 import { crashTest, type CrashTestOptions } from "../../../programs/crash/index.ts";
 import { lastValue, lineOf, logOf, openLog } from "./support/log.ts";
-import { messageOf, settingsThat, storeThat, syncFolder, textOf, ways } from "./support/stores.ts";
+import { failureOf, messageOf, settingsThat, storeThat, syncFolder, textOf, ways } from "./support/stores.ts";
 
 describe("a write that spans pages", () => {
   const strictly = async (context: { readonly folder: string }): Promise<string> => {
@@ -231,13 +232,50 @@ describe("work that goes on after the workload has returned", () => {
     expect(await messageOf(compacting(start))).toMatch(/^after the process was killed, data is damaged/);
   });
 
-  test("is named in the report if it is too far off", async () => {
+  test.each<[string, (work: () => void) => NodeJS.Timeout]>([
+    ["a timer that is too far off", (work) => setTimeout(work, 1e6)],
+    ["a timer that keeps no process alive", (work) => setTimeout(work, 1e6).unref()],
+    ["an interval", (work) => setInterval(work, 1e6)],
+  ])("leaves the test undecided if it waits for %s, unless that is accepted", async (_, start) => {
     const timers: NodeJS.Timeout[] = [];
-    const { notes } = await crashTest({
-      ...compacting((compact) => timers.push(setTimeout(compact, 1e6))),
-      faults: false,
-    });
-    for (const timer of timers) clearTimeout(timer);
+    onTestFinished(() => timers.forEach(clearTimeout));
+    const late = { ...compacting((compact) => timers.push(start(compact))), faults: false };
+    expect(isUndecided(await failureOf(late))).toBe(true);
+    const { notes } = await crashTest({ ...late, accept: ["leftover-work"] });
     expect(notes.join()).toContain("the library was still at work after the workload");
+  });
+
+  test("does not include an interval that changes no file", async () => {
+    const timers: NodeJS.Timeout[] = [];
+    onTestFinished(() => timers.forEach(clearTimeout));
+    const measuring = compacting(() => timers.push(setInterval(() => undefined, 1e6)));
+    expect((await crashTest({ ...measuring, faults: false })).notes).toEqual([]);
+  });
+});
+
+describe("a pass needs a positive control", () => {
+  const store = { ...storeThat(ways.syncsAll), faults: false };
+  /** Reports no values, so only an error of `check` can show harm. */
+  const checkedBy = (read: (path: string) => Promise<unknown>): CrashTestOptions<unknown> => ({
+    ...store,
+    promise: "whole",
+    workload: ({ folder, saved }) => store.workload({ folder, saved: () => saved("fine") }),
+    check: ({ folder }) => read(join(folder, "db.json")).then(() => "fine"),
+  });
+
+  test("which the report names, with the file system", async () => {
+    expect(await crashTest(store)).toMatchObject({
+      control: expect.stringContaining("rolled back"),
+      fileSystem: "ext4",
+    });
+  });
+
+  test("which is a damaged file, if check looks only for damage", async () => {
+    const { control } = await crashTest(checkedBy(async (path) => JSON.parse((await textOf(path)) ?? "{}")));
+    expect(control).toContain("garbage");
+  });
+
+  test("so a check that reads the files but accepts anything is undecided", async () => {
+    expect(isUndecided(await failureOf(checkedBy(textOf)))).toBe(true);
   });
 });

@@ -5,7 +5,8 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
-import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { isUndecided } from "../../../programs/crash/crash-test-error.ts";
 import { crashTest } from "../../../programs/crash/index.ts";
 import { failureOf, messageOf, storeThat, textOf, ways } from "./support/stores.ts";
 
@@ -35,9 +36,6 @@ describe("a store that is safe as far as the test can see", () => {
       await more(context.folder);
     },
   });
-  afterEach(() => {
-    vi.restoreAllMocks();
-  });
 
   test("does not pass if it lets a program work in its folder, which not even root can create", async () => {
     const program = "try { fs.mkdirSync(process.argv[1], { recursive: true }) } catch { process.exit(7) }";
@@ -59,15 +57,15 @@ describe("a store that is safe as far as the test can see", () => {
     await ended;
   });
 
-  test("passes with a warning if it does something else beyond the simulation", async () => {
-    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  test("passes only on request if it does something else beyond the simulation", async () => {
     const outside = join(import.meta.dirname, "must-not-exist");
-    const { escapes } = await crashTest(followedBy(() => writeFile(outside, "").catch(() => spawnSync("true"))));
+    const escaping = followedBy(() => writeFile(outside, "").catch(() => spawnSync("true")));
+    expect(isUndecided(await failureOf({ ...escaping, accept: ["leftover-work"] }))).toBe(true);
+    const { escapes } = await crashTest({ ...escaping, accept: ["escapes"] });
     expect(escapes).toEqual([
       `it tried to change ${outside}, which is outside the test's folder`,
       "it started another program, whose files are not simulated",
     ]);
-    expect(warn.mock.calls).toEqual([[expect.stringContaining(outside), "CrashTestWarning"]]);
   });
 });
 
