@@ -63,6 +63,7 @@ export function listAdvice(outcome: HuntOutcome, isComplete: boolean): HuntAdvic
     { message: checkedMessage("hunt-next-harm"), lines: isComplete ? harms : harms.slice(0, 1) },
     ...adviseOnUntested(outcome, isComplete),
     ...adviseInvariants(outcome),
+    ...adviseBasicItems(outcome),
     ...(adviseRestOfChecklist(outcome) ?? adviseLongerHunt(outcome)),
     ...adviseTimeouts(outcome),
   ].filter(({ lines }) => lines.length > 0);
@@ -163,6 +164,14 @@ function adviseOnUntested(outcome: HuntOutcome, isComplete: boolean): HuntAdvice
 function adviseInvariants({ suggestedInvariants: names }: HuntOutcome): HuntAdvice[] {
   if (names.length === 0) return [];
   return [{ message: checkedMessage("hunt-next-invariants"), lines: [`invariants: [${names.join(", ")}],`] }];
+}
+
+/** A hunt whose limit the user has not chosen needs its whole checklist anyway. */
+function adviseBasicItems({ request, verdict, runs, basicRuns = 0 }: HuntOutcome): HuntAdvice[] {
+  if (verdict !== "undecided" || runs >= basicRuns || request.hasDefaultLimit === true) return [];
+  // A hunt with a file goes on where this one has ended.
+  const limit = ` --seed ${request.seed} --runs ${request.resume === undefined ? basicRuns : basicRuns - runs}`;
+  return [{ message: checkedMessage("hunt-next-basic"), lines: [formatHunt(request, limit)] }];
 }
 
 /** Returns undefined unless the hunt has ended within its checklist. */

@@ -8,6 +8,8 @@ import type { Search, TriedPlan } from "./search.ts";
 
 export interface ChecklistProgress {
   readonly checklist?: ChecklistResult;
+  /** The number of runs with which this hunt has tried, or would have tried, an item of each basic kind. */
+  readonly basicRuns?: number;
   /** For a hunt that has ended within its checklist: the real seconds of its search, and an estimate for the rest. */
   readonly checklistSeconds?: { readonly spent: number; readonly left: number };
   /** For such a hunt of a cluster: the part of the items' work in which the servers only wait, and the time of a failover. */
@@ -33,7 +35,7 @@ export function judgeItem(tried: TriedPlan): ItemResult {
 
 /** @param repeatedRuns the number of earlier plans that the hunt runs again */
 export function measureChecklist(
-  { items, works }: PlannedChecklist,
+  { items, works, basicRuns }: PlannedChecklist,
   search: Search,
   repeatedRuns: number,
 ): ChecklistProgress {
@@ -47,9 +49,10 @@ export function measureChecklist(
     return { kind, tried, passed, ...(passedAlone > 0 && { passedAlone }), failed, notReached };
   });
   const checklist = { kinds, runsNeeded: works.length + repeatedRuns };
-  if (search.runs === 0 || search.runs >= checklist.runsNeeded || works.length === 0) return { checklist };
+  const progress = { checklist, basicRuns: basicRuns + repeatedRuns };
+  if (search.runs === 0 || search.runs >= checklist.runsNeeded || works.length === 0) return progress;
   const made = Math.max(1, search.runs - repeatedRuns);
   const sum = (some: readonly number[]): number => total(some, (work) => work);
   const left = (search.seconds * sum(works.slice(made))) / sum(works.slice(0, made));
-  return { checklist, checklistSeconds: { spent: search.seconds, left } };
+  return { ...progress, checklistSeconds: { spent: search.seconds, left } };
 }

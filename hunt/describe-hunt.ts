@@ -16,7 +16,9 @@ import { realProgramOf } from "../topologies/definition/real-program.ts";
 import { listUnmetAssertions } from "../report/hunt/unmet-assertions.ts";
 import { isUnfinished, sumChecklist, withoutChecklist } from "../report/hunt/checklist-result.ts";
 import type { HuntAdvice, HuntFinding } from "../report/hunt/hunt-schema.ts";
+import { listDoubts } from "../report/hunt/list-doubts.ts";
 import { isGap } from "../runs/results/gaps.ts";
+import { findOpenRows } from "../runs/results/ledger.ts";
 import { planSize } from "../runs/shrink/items.ts";
 import { printDataOfRun, printDataOfRuns, printUntestedRuns } from "../terminal/print-data.ts";
 import { printStory } from "../terminal/print-story.ts";
@@ -189,22 +191,24 @@ function printFailed(out: Terminal, attempt: Attempt): void {
   printWrapped(out, `! ${out.render(describeFailure(attempt))}`, "  ", out.red);
 }
 
-/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines, apart from assertions, unreached code and untested runs. */
+/** Prints the verdict of a hunt without a finding. Without `verbose`, that takes at most five lines, apart from controls, assertions, unreached code and untested runs. */
 function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): void {
   const { entries, counts, untried, problems, verdict, interrupted } = outcome;
   const tally = new DataTally();
   for (const { data } of entries) if (data !== undefined) tally.merge(data);
   out.write("\n");
-  if (tally.summary !== undefined) printDataOfRuns(out, tally.summary, verbose);
+  // A hunt with an open row cannot vouch for the data, but any harm that it has seen is a fact.
+  const isUnproved = tally.summary?.state === "safe" && findOpenRows(outcome.ledger).length > 0;
+  if (tally.summary !== undefined && !isUnproved) printDataOfRuns(out, tally.summary, verbose);
   printUntestedRuns(out, entries, "  ");
   // Without any run, the list of scenarios is the only explanation.
   if (verbose || (counts.seeds === 0 && !interrupted)) printLists(out, outcome);
   // A gap says itself that nothing was tested, and may need several lines for its remedy.
-  else if (!problems.some(isGap)) printTestedSummary(out, counts);
+  else if (!problems.some((problem) => isGap(problem) && problem.kind !== "not-done")) printTestedSummary(out, counts);
   printAssertions(out, counts.tested?.assertions, verbose);
   const runs = counted("run", counts.seeds, out.language);
   printKnown(out, outcome);
-  if (verdict === "nothing-found" || verdict === "nothing-new") {
+  if (outcome.isClean) {
     const unused = [...untried.map(({ scenario }) => scenario), ...findEmptyScenarios(outcome)];
     printShortList(out, "summary-untested", [
       ...nameUntestedUpgrade(out, outcome),
@@ -215,17 +219,18 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
       ...listUntested(counts, out.language, unused),
     ]);
     printUnreached(out, outcome.unreached ?? {}, verbose);
-    if (verdict === "nothing-new") return printNothingNew(out, outcome);
-    return printNothingFound(out, outcome, (outcome.request.shard?.of ?? 1) > 1);
   }
+  if (verdict === "nothing-new") return printNothingNew(out, outcome);
+  if (verdict === "nothing-found") return printNothingFound(out, outcome, (outcome.request.shard?.of ?? 1) > 1);
   const stopped = outcome.knownRuns === 0 ? "hunt-interrupted" : "hunt-interrupted-known";
   const undecided = out.say(interrupted ? stopped : "hunt-undecided", { runs });
   printWrapped(out, `${DATA_MARKS.untested} ${undecided}`, "  ", out.yellow);
-  for (const message of outcome.pending) printWrapped(out, `  ${out.render(message)}`, "    ");
-  if (counts.seeds === 0) return;
-  for (const problem of verbose ? problems : problems.slice(0, 1)) {
-    printWrapped(out, `  ${problemText(problem, out.language)}`, "    ");
-  }
+  const doubts = listDoubts(
+    { ...outcome, ...(counts.seeds === 0 && { problems: [] }) },
+    out.language,
+    verbose ? Infinity : 1,
+  );
+  for (const doubt of doubts) printWrapped(out, `  ${doubt}`, "    ");
 }
 
 /** Only a whole and finished hunt in which the data came to no harm at all gets the tick. */

@@ -4,6 +4,8 @@ import type { Attempt, SearchSummary } from "./search.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import type { Story } from "../explain/story/story.ts";
 import { UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
+import { sumLedger, type LedgerRow } from "../runs/results/ledger.ts";
+import { needsControls, separateControls } from "./hunt-ledger.ts";
 import type { HuntPart } from "./hunt-part.ts";
 import type { HuntState } from "./hunt-state.ts";
 import { tryAloneFirst } from "./lone-node.ts";
@@ -45,6 +47,8 @@ export interface HuntRequest extends HuntPart {
   readonly cases: string;
   /** If given, even if empty, the hunt goes on past each new finding, and past those of these cases that still fail. */
   readonly known?: readonly KnownCase[] | undefined;
+  /** The open rows for known cases that had to be skipped. Default none. */
+  readonly ledger?: readonly LedgerRow[];
   /** The file that `earlier` comes from, for the commands that go on. */
   readonly resume?: string | undefined;
   readonly workers: number;
@@ -82,8 +86,12 @@ export interface HuntOutcome
   readonly request: HuntRequest;
   readonly state: HuntState;
   readonly verdict: "nothing-found" | "nothing-new" | "found" | "undecided" | "failed";
+  /** What the hunt owes before it may pass. Empty if it has a finding, or a run that could not be judged. */
+  readonly ledger: readonly LedgerRow[];
   /** Why a hunt without a finding must go on before it can pass. */
   readonly pending: readonly Message[];
+  /** Whether the hunt has passed, or lacks only open rows of its ledger for that. */
+  readonly isClean: boolean;
   readonly interrupted: boolean;
   readonly runs: number;
   readonly untried: HuntSchedule["untried"];
@@ -123,23 +131,30 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const isPass = found.length === 0 && search.decisive === undefined && request.interrupted?.aborted !== true;
   if (isPass) await plans?.complete(search);
   const { knownRuns } = search;
-  const summary = search.summarize();
   const interrupted = request.interrupted?.aborted === true;
   const failed = search.decisive !== undefined && isUnjudged(search.decisive) ? search.decisive : undefined;
+  const mayPass = found.length === 0 && failed === undefined;
+  const ledger = mayPass
+    ? sumLedger([...(request.ledger ?? []), ...search.controls, ...(plans?.listOwed(search) ?? [])])
+    : [];
+  const summary = search.summarize(ledger);
   const attempt = failed ?? found[0]?.attempt ?? search.undecided;
   const withoutNew = knownRuns > 0 ? "nothing-new" : "nothing-found";
   const progress = plans?.measureProgress(search);
   const pending = found.length > 0 ? [] : listPending(request, search, progress);
   const withoutCases = interrupted || summary.problems.length + pending.length > 0 ? "undecided" : withoutNew;
   const verdict = failed !== undefined ? "failed" : found.length > 0 ? "found" : withoutCases;
-  const hasPassed = verdict === withoutNew;
+  const isClean =
+    mayPass && !interrupted && pending.length === 0 && summary.problems.every(({ kind }) => kind === "not-done");
   return {
     ...summary,
     ...progress,
+    ledger,
     pending,
     request,
     state: search.state,
     verdict,
+    isClean,
     interrupted,
     findings: found.map((each) => countFinding(each, search)),
     known: named.map((each) => countKnownCase(each, failing.includes(each) ? search : undefined)),
@@ -149,8 +164,8 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
     untestedActions: request.design.actions
       .map(({ name }) => name)
       .filter((name) => !search.performedActions.has(name)),
-    unreached: hasPassed ? findUnreached(request.design, summary.entries, await request.listFunctions?.()) : undefined,
-    suggestedInvariants: verdict === "nothing-found" ? (plans?.survey.fittingInvariants ?? []) : [],
+    unreached: isClean ? findUnreached(request.design, summary.entries, await request.listFunctions?.()) : undefined,
+    suggestedInvariants: isClean && knownRuns === 0 ? (plans?.survey.fittingInvariants ?? []) : [],
     attempt,
     stalled: found.some((each) => each.attempt === search.stalled) ? undefined : search.stalled,
     untestedAttempts: UNTESTED_REASONS.flatMap((reason) => search.untested.get(reason) ?? []),
@@ -192,17 +207,21 @@ async function findCases(
 ): Promise<void> {
   const { design, workers, interrupted } = request;
   const followUps = new FollowUps(addNeeds(request.run, design), search.known);
-  const run = addNeeds((plan) => {
+  const run = addNeeds((plan, _, more) => {
     const pace = plan.cluster.isLone === true ? undefined : plans.followUpPace;
-    return request.run(plan, undefined, { followUps: pace });
+    return request.run(plan, undefined, { ...more, followUps: pace });
   }, design);
+  // With several workers, a run may try a control that an earlier run is about to catch. That changes no row.
+  const runWithControls: PlanRunner = (plan) => run(plan, undefined, { ledger: search.controls });
   const options = {
     async tryAt(index: number): Promise<Omit<Attempt, "number"> | undefined> {
       const { plan: drawn, turn } = plans.at(index);
       const seen = turn === undefined ? [] : search.known.listSeenNeeds();
       const { plan, avoided } = avoidNeeds(drawn, design, seen, turn?.needs);
-      const tried = await tryAloneFirst(plan, turn?.onOneNode, run);
-      return tried && { ...tried, avoided, item: turn?.id, ...(turn === undefined && { isVariant: true }) };
+      const tried = await tryAloneFirst(plan, turn?.onOneNode, needsControls(design) ? runWithControls : run);
+      if (tried === undefined) return undefined;
+      const scheduled = { avoided, item: turn?.id, ...(turn === undefined && { isVariant: true }) };
+      return { ...tried, ...separateControls(tried.run), ...scheduled };
     },
     run,
     followUp: (attempt: Attempt) => followUps.follow(attempt),

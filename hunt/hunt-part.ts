@@ -1,7 +1,7 @@
 /** Divides a hunt between machines and nights, so that no item and no random run is repeated. */
 import type { Shard } from "../runs/suite.ts";
 import type { ChecklistItem } from "../scenarios/checklist/checklist.ts";
-import type { HuntState } from "./hunt-state.ts";
+import { NEW_HUNT, type HuntState, type TriedItem } from "./hunt-state.ts";
 
 const DRAWN_EVERY = 3;
 /** 2^32 divided by the golden ratio, as in Fibonacci hashing. */
@@ -39,9 +39,32 @@ export function drawItems(items: readonly ChecklistItem[], seed: number): Checkl
   return ordered;
 }
 
-/** Lists the items that have no verdict for the present server: first those never tried, then those tried longest ago. */
-export function listDueItems({ earlier }: HuntPart, items: readonly ChecklistItem[]): ChecklistItem[] {
-  const findRun = ({ id }: ChecklistItem): number => earlier?.items[id]?.run ?? 0;
-  const isDue = ({ id }: ChecklistItem): boolean => (earlier?.items[id]?.result ?? "unjudged") === "unjudged";
-  return items.filter(isDue).sort((a, b) => findRun(a) - findRun(b));
+/** Whether an item has a verdict for the present server. */
+export function isJudged(tried: TriedItem | undefined): boolean {
+  return tried?.result !== undefined && tried.result !== "unjudged";
+}
+
+/**
+ * Lists the items that have no verdict for the present server. The hunt cannot pass without one item of each basic kind, so
+ * those come first. Then follow the items that were never tried, and then those that were tried longest ago.
+ */
+export function listDueItems(
+  { earlier = NEW_HUNT, shard }: HuntPart,
+  items: readonly ChecklistItem[],
+): ChecklistItem[] {
+  const isFirstHunt = earlier.runs === 0;
+  // The whole checklist begins with its basic items anyway.
+  if (isFirstHunt && (shard?.of ?? 1) === 1) return [...items];
+  const findRun = ({ id }: ChecklistItem): number => earlier.items[id]?.run ?? 0;
+  const due = items.filter(({ id }) => !isJudged(earlier.items[id])).sort((a, b) => findRun(a) - findRun(b));
+  const basic = items.filter(({ isBasic }) => isBasic);
+  const doneKinds = new Set(basic.flatMap(({ id, kind }) => (isJudged(earlier.items[id]) ? kind : [])));
+  const owed = keepFirstOfKinds(due.filter(({ isBasic, kind }) => isBasic && !doneKinds.has(kind)));
+  // A first hunt runs its opening before its survey has shown the other items.
+  const opening = isFirstHunt ? due.filter(({ stage }) => stage === "opening") : [];
+  return [...new Set([...opening, ...owed, ...due])];
+}
+
+export function keepFirstOfKinds(items: readonly ChecklistItem[]): ChecklistItem[] {
+  return items.filter((item) => items.find(({ kind }) => kind === item.kind) === item);
 }

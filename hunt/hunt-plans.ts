@@ -2,6 +2,7 @@
 import type { FollowUpPace } from "../runs/copies/follow-up.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
+import type { LedgerRow } from "../runs/results/ledger.ts";
 import { isComplete, type DesignSurvey } from "../scenarios/survey/design-survey.ts";
 import { hasApplicationNodes, isRealCluster } from "../scenarios/survey/node-roles.ts";
 import { paceOfFailover, paceOfWrites } from "../scenarios/survey/pace.ts";
@@ -9,6 +10,7 @@ import type { Topology } from "../topologies/definition/topology.ts";
 import { measureChecklist, type ChecklistProgress } from "./checklist-progress.ts";
 import { listFailingPlans } from "./finding-history.ts";
 import { surveyGuarded } from "./guarded-survey.ts";
+import { listOwedFailures } from "./hunt-ledger.ts";
 import type { HuntPart } from "./hunt-part.ts";
 import { servesAlone } from "./lone-node.ts";
 import type { PlanRunner } from "./plan-runner.ts";
@@ -115,6 +117,11 @@ export class HuntPlans {
     const failover = this.followUpPace?.failover;
     if (checklistSeconds === undefined || failover === undefined) return progress;
     return { ...progress, waiting: { share: planned.measureWaiting(), failover } };
+  }
+
+  /** Returns the rows of the ledger for the failures that the hunt must try. */
+  listOwed(search: Search): LedgerRow[] {
+    return listOwedFailures({ ...this.hunt, survey: this.survey, schedule: this.schedule }, search);
   }
 
   private repeatPlans(plans: readonly Plan[], firstIndex: number): void {

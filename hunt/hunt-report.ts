@@ -6,13 +6,13 @@ import { listAdvice, repeatCommand } from "./advice.ts";
 import { describeFailure, listFindings, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
 import { dataResult } from "../explain/data-result.ts";
-import { problemText } from "../explain/describe-problem.ts";
 import { beginEntry, type Attempt } from "./search.ts";
 import { render, type Language } from "../messages/render.ts";
 import { listLimits } from "../report/limits.ts";
 import { nameFinding } from "../report/describe-known.ts";
 import { DataTally, type DataSummary } from "../runs/results/data-tally.ts";
 import type { HuntDetails } from "../report/hunt/hunt-schema.ts";
+import { listDoubts } from "../report/hunt/list-doubts.ts";
 import { withoutSeedAdvice } from "../report/hunt/merge-hunts.ts";
 import { REPORT_SCHEMA, type SuiteReport, type SuiteReportEntry } from "../report/suite-report.ts";
 import { storyJson } from "../explain/story/story-json.ts";
@@ -27,12 +27,8 @@ import { withoutChanges } from "../topologies/definition/variant-name.ts";
 
 /** Formats a hunt for programs, as docs/json.md describes. It holds no timing, so that equal hunts give equal text. */
 export function huntJson(outcome: HuntOutcome, language: Language): string {
-  const { request, verdict, interrupted, counts, problems, attempt, stalled } = outcome;
+  const { request, verdict, interrupted, counts, attempt, stalled } = outcome;
   const findings = outcome.findings.map((found) => findingJson(found, language));
-  const reasons = [
-    ...outcome.pending.map((message) => render(message, language)),
-    ...problems.map((problem) => problemText(problem, language)),
-  ];
   const json = {
     schema: "faultline-hunt/1",
     build,
@@ -45,7 +41,7 @@ export function huntJson(outcome: HuntOutcome, language: Language): string {
     limits: listLimits(huntReport(outcome, new Date()), language),
     tested: counts.tested,
     faults: counts.faults,
-    undecided: verdict === "undecided" ? reasons : [],
+    undecided: verdict === "undecided" ? listDoubts(outcome, language) : [],
     run: attempt && attemptJson(attempt),
     stalled: stalled && attemptJson(stalled),
     found: findings[0],
@@ -122,6 +118,7 @@ export function huntReport(
     verdict: VERDICTS[outcome.verdict],
     entries,
     ...(outcome.known.length > 0 && { known: [...outcome.known] }),
+    ...(outcome.ledger.length > 0 && { ledger: outcome.ledger }),
     hunt: detailsOf(outcome),
     timings: { startedAt: startedAt.toISOString(), seconds, workers, entrySeconds: entries.map(() => 0) },
   };

@@ -51,7 +51,7 @@ export interface HuntResult {
   readonly checklist?: ChecklistResult;
   /** The upgrades and rollbacks that took place. Present only for a server with `upgradeFrom`. */
   readonly builds?: UpgradeCount;
-  /** Present only if the hunt has passed, and has measured what it reached. */
+  /** Present only if the hunt has measured what it reached. */
   readonly unreached?: UnreachedCode | undefined;
   /** Present only if a server has reported any assertion. */
   readonly unmetAssertions?: readonly UnmetAssertion[];

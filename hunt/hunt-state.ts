@@ -1,6 +1,6 @@
 /** What a hunt hands on to the next one that resumes it. */
 import * as v from "valibot";
-import { count } from "../report/schema-parts.ts";
+import { count, ledgerRow, rows } from "../report/schema-parts.ts";
 import { entrySchema } from "../report/entry-schema.ts";
 import { namedFinding } from "../report/hunt/hunt-schema.ts";
 import { migratePlan } from "../runs/plans/migrate-plan.ts";
@@ -37,6 +37,8 @@ export const huntStateSchema = v.strictObject({
   /** What the scenarios have tested that had no new finding. */
   entries: v.array(entrySchema),
   performedActions: v.array(v.string()),
+  /** The rows of the positive controls. */
+  controls: v.optional(rows(ledgerRow.entries), []),
   findings: v.array(earlierFinding),
   /** A few of the runs. If one goes differently in a later hunt, the server has changed. */
   samples: v.array(v.strictObject({ plan, fingerprint: v.string(), nodeDigest: v.string() })),
@@ -47,7 +49,15 @@ export type EarlierFinding = v.InferOutput<typeof earlierFinding>;
 export type TriedItem = v.InferOutput<typeof triedItem>;
 export type ItemResult = NonNullable<TriedItem["result"]>;
 
-export const NEW_HUNT: HuntState = { runs: 0, items: {}, entries: [], performedActions: [], findings: [], samples: [] };
+export const NEW_HUNT: HuntState = {
+  runs: 0,
+  items: {},
+  entries: [],
+  performedActions: [],
+  controls: [],
+  findings: [],
+  samples: [],
+};
 
 /** Returns what still holds for a changed server: only the order in which the items were tried, and what to try first. */
 export function forgetResults({ runs, items, findings }: HuntState): HuntState {

@@ -2,7 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import type { PlanRunner } from "./plan-runner.ts";
-import { listCases, readDesignOfCase, readFindingOfCase, readPlanOfCase } from "./read-case.ts";
+import { hasLostDesign, listCases, oweCase, readDesignOfCase, readFindingOfCase, readPlanOfCase } from "./read-case.ts";
 import { hasFindingOf } from "./retest-case.ts";
 import { shellWord } from "../explain/replay-command.ts";
 import { fileError } from "../files/read-text-file.ts";
@@ -12,6 +12,7 @@ import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { identityShown, showsOf } from "../runs/plans/case.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { DEFAULT_VARIANTS, drawVariant } from "../runs/plans/variants.ts";
+import type { LedgerRow } from "../runs/results/ledger.ts";
 import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
 
 /** The finding that a case was saved for. */
@@ -43,6 +44,18 @@ export function readKnownCases(
     });
   });
   return [...new Map(files.map((file) => [resolve(file), file])).values()].map((file) => readKnownCase(file));
+}
+
+/**
+ * Returns an open row for each known case that was skipped because its design is gone. Nobody would retest that case again.
+ *
+ * @param used the cases that count
+ */
+export function oweKnownCases(paths: readonly string[], used: readonly KnownCase[]): LedgerRow[] {
+  return paths
+    .flatMap((path) => (statSync(path).isDirectory() ? (listCases(path) ?? []) : path))
+    .filter((path) => !used.some(({ file }) => resolve(file) === resolve(path)) && hasLostDesign(path))
+    .map(oweCase);
 }
 
 function whySkipped(file: string, design: string | undefined): Sentence | undefined {

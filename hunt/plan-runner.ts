@@ -62,7 +62,7 @@ export type PlanRunner = (
   maxEvents?: number,
   more?: { readonly surveys?: SurveyRequest; readonly triesOnce?: boolean } & Pick<
     RunPlanOptions,
-    "isRepetition" | "followUps"
+    "isRepetition" | "followUps" | "ledger"
   >,
 ) => Promise<SearchedRun | undefined>;
 
@@ -82,8 +82,8 @@ export function runOnThisThread(design: Topology): (...given: Parameters<PlanRun
       : { firstRun: undefined };
     if (firstRun !== undefined) return { ...firstRun, ...surveyed, seed: plan.seed };
     const limit = maxEvents === undefined ? {} : { maxEvents };
-    const { isRepetition = false, followUps } = more ?? {};
-    const report = await runQuickly(design, plan, { onEnd, isRepetition, followUps, ...limit });
+    const { isRepetition = false, followUps, ledger } = more ?? {};
+    const report = await runQuickly(design, plan, { onEnd, isRepetition, followUps, ledger, ...limit });
     return { ...summarizeRun(plan, report, crashes), ...surveyed };
   };
 }

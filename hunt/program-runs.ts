@@ -5,6 +5,7 @@
 import { total } from "../runs/results/tested.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import type { ChecklistItem } from "../scenarios/checklist/checklist.ts";
+import { keepFirstOfKinds } from "./hunt-part.ts";
 
 /** Only an item of the checklist has a kind, a need and a stage. */
 export interface ScheduledRun extends Partial<ChecklistItem> {
@@ -86,7 +87,15 @@ export class ProgramRuns {
 
   /** Returns the number of runs up to the last item of the opening. */
   countOpeningRuns(): number {
-    const last = this.items.findLast(({ stage }) => stage === "opening");
+    return this.countRunsUpTo(this.items.findLast(({ stage }) => stage === "opening"));
+  }
+
+  /** Returns the number of runs with which each basic kind has had an item. */
+  countBasicRuns(): number {
+    return this.countRunsUpTo(keepFirstOfKinds(this.items.filter(({ isBasic }) => isBasic)).at(-1));
+  }
+
+  private countRunsUpTo(last: ChecklistItem | undefined): number {
     let count = 0;
     if (last !== undefined) while (this.at(count++) !== last);
     return count;

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseJsonFile } from "../files/parse-json-file.ts";
 import { fileError, readTextFile } from "../files/read-text-file.ts";
@@ -11,7 +11,8 @@ import { PlanError } from "../runs/plans/plan-error.ts";
 import { checkMachineNames } from "../runs/plans/machine-names.ts";
 import { parsePlan, PlanShapeError } from "../runs/plans/plan-schema.ts";
 import type { Plan } from "../runs/plans/plan.ts";
-import { topologies } from "../scenarios/catalogue.ts";
+import type { LedgerRow } from "../runs/results/ledger.ts";
+import { topologies, topologyNamed } from "../scenarios/catalogue.ts";
 import { keptCases } from "../scenarios/suites/kept-cases.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
@@ -34,16 +35,45 @@ interface LoadedCase extends ParsedFile {
   readonly scenarioWord: string | undefined;
 }
 
-/** Lists the files of the cases in a folder; undefined if it does not exist. @throws UsageError if it is unreadable */
+/**
+ * Lists the files of the cases in a folder and its subfolders; undefined if the folder does not exist.
+ *
+ * @throws UsageError if it is unreadable
+ */
 export function listCases(folder: string): string[] | undefined {
   try {
-    const names = readdirSync(folder).filter((name) => JSON_FILE.test(name));
-    return names.sort().map((name) => join(folder, name));
+    return listJsonFiles(folder, new Set());
   } catch (error) {
     const { code = "" } = error as NodeJS.ErrnoException;
     if (code !== "ENOENT") throw new UsageError(text("run-cases-unreadable", { folder, code }));
     return undefined;
   }
+}
+
+/** @param visited the real paths of the folders that were read, because a link may lead back to one of them */
+function listJsonFiles(folder: string, visited: Set<string>): string[] {
+  const real = realpathSync(folder);
+  if (visited.has(real)) return [];
+  visited.add(real);
+  return readdirSync(folder)
+    .sort()
+    .flatMap((name) => {
+      const path = join(folder, name);
+      if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return JSON_FILE.test(name) ? path : [];
+      // A hidden folder belongs to a tool. Kubernetes, for example, keeps a second copy of each mounted file in one.
+      return name.startsWith(".") ? [] : listJsonFiles(path, visited);
+    });
+}
+
+/** Whether no command can run a case as it is, because its design's file is gone, or its design never had a file. */
+export function hasLostDesign(path: string): boolean {
+  const design = withoutChanges(readDesignOfCase(path));
+  return isOwnDesign(design) ? !existsSync(design) : topologyNamed(design) === undefined;
+}
+
+/** Returns the open row of a case that should have run. */
+export function oweCase(path: string): LedgerRow {
+  return { kind: "case", name: path, of: readDesignOfCase(path), done: false };
 }
 
 /**

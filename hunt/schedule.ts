@@ -51,6 +51,8 @@ export interface PlannedChecklist {
   readonly items: readonly ChecklistItem[];
   /** The work of each run of the hunt, up to the last item. */
   readonly works: readonly number[];
+  /** The number of runs with which each basic kind has had an item. */
+  readonly basicRuns: number;
   /** Returns the part of the items' work in which the servers only wait. */
   readonly measureWaiting: () => number;
 }
@@ -135,7 +137,7 @@ const TURNS: TurnTable = {
   },
 };
 
-/** The scenarios for races between the tasks of one node. They end each cycle of a model. */
+/** The scenarios for races between the tasks of one node. They end each cycle of a model, apart from `stalled-disk`. */
 const RACE_TURNS: TurnTable = {
   "busy-clients": { failover: 1, fixedRoles: 1, oneNode: 3 },
   "stalled-disk": { failover: 1, fixedRoles: 1, oneNode: 1, isFor: hasOwnDisks },
@@ -154,7 +156,9 @@ const RACE_SHARES: TurnTable = {
 /** Of these, the one that finds most races. A slow server may get only one random run, which should be of this scenario. */
 const FIRST_RACE = "busy-clients";
 /** A server with one thread can answer before its sync too, so this scenario has its share for every server. */
-const RACE_WITH_DISK = "stalled-disk";
+export const RACE_WITH_DISK = "stalled-disk";
+/** No hunt of a model passes without a stalled disk, which other scenarios seldom inject. So this run is of that scenario. */
+const RUN_WITH_STALLED_DISK = 20;
 
 /** The turns are the work that the chains get for each unit that all other random runs get together. */
 const CHAIN_TURNS: TurnTable = {
@@ -317,6 +321,8 @@ function takeTurns({ usual, races, chains, contention }: Blend, design: Topology
     const isChainDue = place >= CHAINS_OF_MODEL.after && place % CHAINS_OF_MODEL.every === 0;
     return [...(isChainDue ? chains.map((each) => each.scenario) : []), scenario];
   });
+  const [early, late] = [RUN_WITH_STALLED_DISK - 1, cycle.findIndex(({ name }) => name === RACE_WITH_DISK)];
+  if (late > early) [cycle[early], cycle[late]] = [cycle[late] as Scenario, cycle[early] as Scenario];
   return {
     runAt(index, firstSeed) {
       const place = placeRun(part, index);
@@ -374,7 +380,7 @@ function shareWork(
       const { items, runs } = findOrder(firstSeed);
       const sumWork = (rates: TrafficSurvey): number => total(items, (item) => countWorkOf(item, rates));
       const measureWaiting = (): number => 1 - sumWork({ ...traffic, eventsPerIdleSecond: 0 }) / sumWork(traffic);
-      return { items, works: runs.listWorksOfChecklist(), measureWaiting };
+      return { items, works: runs.listWorksOfChecklist(), basicRuns: runs.countBasicRuns(), measureWaiting };
     },
   };
 }

@@ -1,5 +1,5 @@
 import { judgeCounts, type ExpectationProblem } from "../runs/results/agreement.ts";
-import { DataTally, type HarmCount } from "../runs/results/data-tally.ts";
+import type { HarmCount } from "../runs/results/data-tally.ts";
 import type { HintKind } from "../runs/copies/hints.ts";
 import type { Need } from "../runs/faults/needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
@@ -8,8 +8,10 @@ import { keyOfIdentity, type FindingIdentity } from "../runs/judge/naming/findin
 import type { UntestedReason } from "../runs/judge/data-outcome.ts";
 import { propertiesOf } from "../runs/judge/finding-table.ts";
 import { total } from "../runs/results/tested.ts";
-import { Tally, type Counts } from "../runs/results/tally.ts";
+import { sumLedger, type LedgerRow } from "../runs/results/ledger.ts";
+import type { Counts } from "../runs/results/tally.ts";
 import { EntryRecord } from "../report/entry-record.ts";
+import { sumScenarios } from "../report/hunt/hunt-summary.ts";
 import { finishRecords, joinExpectations, type EntryRecords } from "../report/join-entries.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
 import { SURVEY_SCENARIO } from "../scenarios/survey/survey-plan.ts";
@@ -42,6 +44,8 @@ export interface Attempt extends TriedPlan {
   readonly avoided?: readonly Need[] | undefined;
   /** If the plan is the follow-up of the run that its scenario and its seed draw: the kind of that run's hint. */
   readonly followsUp?: HintKind;
+  /** The rows of the positive controls that were tried on the run. */
+  readonly controls?: readonly LedgerRow[];
   /** The fingerprint of a second run of the plan, if that run went differently. */
   readonly otherFingerprint?: string;
 }
@@ -107,6 +111,8 @@ export class Search {
   readonly performedActions: Set<string>;
   /** The items of the checklist that this or an earlier hunt has tried, by their ids. */
   readonly items: Map<string, TriedItem>;
+  /** The positive controls that the counted runs have owed, and whether each was caught. */
+  controls: readonly LedgerRow[];
   /** The real time that the search has taken. */
   seconds = 0;
   readonly known: KnownFindings;
@@ -126,6 +132,7 @@ export class Search {
     this.history = new FindingHistory(earlier.findings, known);
     this.samples = [...earlier.samples];
     this.performedActions = new Set(earlier.performedActions);
+    this.controls = earlier.controls;
     this.items = new Map(Object.entries(earlier.items));
     for (const entry of earlier.entries) this.findRecords({ ...entry, seed: entry.firstSeed }).others.merge(entry);
   }
@@ -138,6 +145,7 @@ export class Search {
       items: Object.fromEntries(this.items),
       entries: entries.filter(({ unexpected, nondeterministic }) => unexpected.length + nondeterministic.length === 0),
       performedActions: [...this.performedActions],
+      controls: this.controls,
       findings: this.history.list(),
       samples: this.samples,
     };
@@ -188,18 +196,13 @@ export class Search {
     for (const attempt of attempts) if (this.decisive === undefined) this.count(attempt);
   }
 
-  summarize(): SearchSummary {
+  /** @param ledger what the runs owe together */
+  summarize(ledger: readonly LedgerRow[] = []): SearchSummary {
     const entries = [...this.records.values()].map((records) => finishRecords(records, true));
-    const tally = new Tally();
-    const data = new DataTally();
-    for (const entry of entries) {
-      tally.merge(entry.counts);
-      if (entry.data !== undefined) data.merge(entry.data);
-    }
-    const { counts } = tally;
+    const { counts, data, allowedHarms } = sumScenarios(entries, ledger);
     const expectation = joinExpectations({ kind: "holds" }, entries);
-    const { problems } = judgeCounts(counts, { expectation, firstSeed: 0, whole: true, data: data.summary });
-    return { entries, counts, problems, allowedHarms: data.summary?.harms.filter(({ allowed }) => allowed) ?? [] };
+    const { problems } = judgeCounts(counts, { expectation, firstSeed: 0, whole: true, data });
+    return { entries, counts, problems, allowedHarms };
   }
 
   /** Adds up the runs of all scenarios that had a finding. Returns undefined if none had it. */
@@ -233,6 +236,7 @@ export class Search {
     if (item !== undefined && attempt.otherFingerprint === undefined)
       this.items.set(item, { run: this.earlier.runs + number, result: judgeItem(attempt) });
     if (run.data?.state === "untested") this.noteUntested(run.data.reason ?? "undecided", attempt);
+    this.controls = sumLedger([...this.controls, ...(attempt.controls ?? [])]);
     this.runs = number;
     this.hasAvoided ||= attempt.avoided !== undefined;
     for (const action of run.actions ?? []) this.performedActions.add(action);

@@ -1,4 +1,5 @@
-import type { Agreement } from "../runs/results/agreement.ts";
+import type { Agreement, ExpectationProblem } from "../runs/results/agreement.ts";
+import { findOpenRows } from "../runs/results/ledger.ts";
 import { isCompared } from "../scenarios/claims/claim.ts";
 import type { JudgedClaim, JudgedObservation } from "../scenarios/claims/judge-claim.ts";
 import type { SuiteReport, SuiteReportEntry } from "./suite-report.ts";
@@ -12,7 +13,7 @@ export function judgeSuite(
   claims: readonly JudgedClaim[],
   ended: SuiteReport["ended"],
   marks?: SuiteReport["marks"],
-  { engine, raftCore }: Pick<SuiteReport, "engine" | "raftCore"> = {},
+  { engine, raftCore, ledger }: Pick<SuiteReport, "engine" | "raftCore" | "ledger"> = {},
 ): SuiteReport["verdict"] {
   if (entries.some(({ counts, nondeterministic }) => counts.verdicts.failed > 0 || nondeterministic.length > 0)) {
     return "failed";
@@ -20,7 +21,8 @@ export function judgeSuite(
   const agreements = new Set([...entries.map(({ agreement }) => agreement), ...claims.map(claimAgreement)]);
   const others = [...(marks?.problems ?? []), ...(engine?.failures ?? []), ...(raftCore?.failures ?? [])];
   if (agreements.has("missed") || others.length > 0) return "unexpected";
-  return ended === "interrupted" || agreements.has("undecided") ? "undecided" : "as-expected";
+  const isOpen = ended === "interrupted" || agreements.has("undecided") || findOpenRows(ledger).length > 0;
+  return isOpen ? "undecided" : "as-expected";
 }
 
 /** Returns whether an observation now has the opposite of its recorded outcome. */
@@ -49,9 +51,16 @@ export function claimAgreement({ expected, verdict, observations: all }: JudgedC
 }
 
 /** Returns whether the suite is undecided only because the other shards are missing. */
-export function awaitsOtherShards({ verdict, ended, entries, shard }: SuiteReport): boolean {
+export function awaitsOtherShards({ verdict, ended, entries, shard, ledger, hunt }: SuiteReport): boolean {
   if (shard === null || shard.of === 1) return false;
   // There is no need to look at the claims: in a shard's report, all of them are open for this reason.
   if (verdict !== "undecided" || ended === "interrupted") return false;
+  if (hunt !== undefined) return hunt.pending === undefined && hunt.problems.every(mayBeDoneElsewhere);
+  // All shards read the same cases, so no other one runs a case that this one has skipped.
+  if (findOpenRows(ledger).length > 0) return false;
   return entries.every(({ problems }) => problems.every(({ kind }) => kind === "one-shard-only"));
+}
+
+function mayBeDoneElsewhere(problem: ExpectationProblem): boolean {
+  return problem.kind === "not-done" && problem.row.kind !== "case";
 }

@@ -1,4 +1,5 @@
 import { fillTable } from "../runs/results/comparison-table.ts";
+import { sumLedger } from "../runs/results/ledger.ts";
 import { changedSource, type Sources } from "./changed-source.ts";
 import { sumKnown } from "./describe-known.ts";
 import { withoutSamples } from "./entry-record.ts";
@@ -46,7 +47,8 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
   const judged = judgeClaims(claims, merged, true);
   const needs = first.report.marks;
   const marks = needs && judgeMarks(needs, merged, { whole: true, topology: options.topology });
-  const { engine, raftCore, leftOut } = ordered[0] ?? first.report;
+  const { engine, raftCore, leftOut, skippedCases } = ordered[0] ?? first.report;
+  const ledger = sumLedger(ordered.flatMap((report) => report.ledger ?? []));
   const alone = { ...(engine && { engine }), ...(raftCore && { raftCore }), ...(leftOut && { leftOut }) };
   return {
     format: "faultline-report",
@@ -58,9 +60,11 @@ export function mergeReports(parts: readonly NamedReport[]): SuiteReport {
     ...(sources === undefined ? {} : { sources }),
     shard: null,
     ended,
-    verdict: judgeSuite(merged, judged, ended, marks, alone),
+    verdict: judgeSuite(merged, judged, ended, marks, { ...alone, ledger }),
     entries: merged.map(withoutSamples),
     ...(known.length > 0 && { known }),
+    ...(skippedCases && { skippedCases }),
+    ...(ledger.length > 0 && { ledger }),
     claims: judged,
     ...(marks === undefined ? {} : { marks }),
     ...alone,

@@ -4,7 +4,7 @@ import { MessageError } from "../messages/message-error.ts";
 import { measurementsSchema } from "../evaluation/saved/measurements.ts";
 import { claimSchema, tableSchema } from "./claims-schema.ts";
 import { huntSchema, namedFinding } from "./hunt/hunt-schema.ts";
-import { count, message, names, rows } from "./schema-parts.ts";
+import { count, ledgerRow, message, names, rows } from "./schema-parts.ts";
 import { entrySchema, type retest } from "./entry-schema.ts";
 import { migrateReport } from "./migrate-report.ts";
 import { neededRepairsSchema } from "./needed-repairs.ts";
@@ -99,6 +99,10 @@ const suiteReport = v.strictObject({
       }),
     ),
   ),
+  /** The cases that did not run because they belong to other designs. */
+  skippedCases: v.exactOptional(rows({ case: v.string(), design: v.string() })),
+  /** What the command owes as a whole, such as its folder of cases, or the controls of a hunt. Each entry has its own rows. */
+  ledger: v.exactOptional(rows(ledgerRow.entries)),
   /** The results of testing the Raft core alone on random clusters. Missing under the same conditions as `engine`. */
   raftCore: v.exactOptional(
     v.strictObject({ seeds: count, commits: count, reads: count, failures: engine.entries.failures }),

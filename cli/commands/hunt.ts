@@ -5,7 +5,7 @@ import { checkOutput, checkWritable, OutputError } from "../../files/output-file
 import { describeAttempt, printHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-design.ts";
 import type { HuntState } from "../../hunt/hunt-state.ts";
-import { readKnownCases } from "../../hunt/known-cases.ts";
+import { oweKnownCases, readKnownCases } from "../../hunt/known-cases.ts";
 import { PageRecorder } from "../../hunt/page-recorder.ts";
 import { FunctionCoverage } from "../../loading/function-coverage.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
@@ -154,7 +154,7 @@ async function runHunt(
     (each) => each instanceof OutputError,
   );
   if (blob !== undefined) errors.push(...tried(() => writeBlob(blob, report, own)));
-  return writeOutputs({ report, own, errors }, reporters, context);
+  return writeOutputs({ report, own, errors, hasBlob: blob !== undefined }, reporters, context);
 }
 
 /** @throws UsageError, or OutputError if the folder of cases cannot be written */
@@ -170,6 +170,7 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, e
   const hasDefaultLimit = time === undefined && runs === undefined;
   const goesOn = known.length > 0 || values["keep-going"] === true;
   const note = (said: Sentence): void => printWrapped(err, wordsOf(said, err.language), "  ", err.yellow);
+  const knownCases = readKnownCases(known, design.id, note);
   const settings: Settings = {
     design,
     word: design.id,
@@ -180,7 +181,8 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, e
       seconds: tries === undefined && seconds < Infinity ? shrinkingSeconds : undefined,
     },
     cases: cases ?? CASES,
-    known: goesOn ? readKnownCases(known, design.id, note) : undefined,
+    known: goesOn ? knownCases : undefined,
+    ledger: oweKnownCases(known, knownCases),
     shard: shard === undefined ? undefined : parseShard(shard, process.env),
     hasDefaultLimit,
     workers: numberOfWorkers(values.workers),

@@ -147,11 +147,17 @@ function filesFor(
       purpose: program === undefined ? "init-design" : DESIGN_PURPOSES[program.subject ?? "server"],
     },
     ...(program?.subject === undefined
-      ? [copy("scenario.mjs", "init-scenario"), copy("design.test.mjs", "init-test")]
+      ? [copy("scenario.mjs", "init-scenario"), copy("design.test.mjs", "init-test"), ...keepCases(project)]
       : [{ ...copy("cases.test.mjs", "init-cases-test"), path: join(project.folder, "design.test.mjs") }]),
     { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
     ...ignoreOutputs(join(project.folder, ".gitignore"), program?.outputs ?? []),
   ];
+}
+
+/** The workflow's run is undecided without its folder of cases, and Git keeps a folder only if it has a file. */
+function keepCases({ folder }: Project): NewFile[] {
+  const path = join(folder, "cases", ".gitkeep");
+  return exists(path) ? [] : [{ path, content: "", purpose: "init-cases" }];
 }
 
 /** Makes an adapter name the server that the folder has already, if its manifest tells the name. */
@@ -275,7 +281,8 @@ function printNextSteps(
     const install = program?.install?.(add);
     if (install !== undefined)
       step(isApplication ? "init-next-install-packages" : "init-next-install", ...enter, install);
-    const limit = isApplication ? "--runs 3" : "--time 10s";
+    // A shorter hunt would be undecided, because it would not try each basic kind of failure.
+    const limit = program === undefined ? "--time 10s" : "--runs 20";
     step("init-next-hunt", ...(install === undefined ? enter : []), ...build, `${hunt} ${limit}`);
     step("init-next-break", ...build, hunt);
   }

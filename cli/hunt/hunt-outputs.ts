@@ -3,6 +3,7 @@ import { refuseForeignFile } from "../../files/command-outputs.ts";
 import { contentHash } from "../../files/content-hash.ts";
 import { OutputError, writeOutput } from "../../files/output-file.ts";
 import { PageError, reportPage, type OwnParts } from "../../files/report-page.ts";
+import { awaitsOtherShards } from "../../report/judge-suite.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { highlighted, type Terminal } from "../../terminal/terminal.ts";
 import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
@@ -10,7 +11,7 @@ import type { ReporterSet } from "../reporters/reporter-set.ts";
 import { extrasFor } from "../run/report-extras.ts";
 import { conclude } from "../run/run-and-report.ts";
 import type { CommandContext } from "../shell/command.ts";
-import { exitCodeOf } from "../shell/exit-code.ts";
+import { ExitCode, exitCodeOf } from "../shell/exit-code.ts";
 
 export const PAGE = "out/hunt.html";
 
@@ -19,6 +20,8 @@ export interface EndedHunt {
   readonly own: OwnParts | undefined;
   /** The files that could not be written so far. */
   readonly errors: readonly OutputError[];
+  /** Whether it is a part that `merge` will judge together with the others. Default false. */
+  readonly hasBlob?: boolean;
 }
 
 export function isPageWanted(): boolean {
@@ -27,15 +30,22 @@ export function isPageWanted(): boolean {
 
 /** Returns the exit code. */
 export async function writeOutputs(
-  { report, own, errors: earlier }: EndedHunt,
+  { report, own, errors: earlier, hasBlob = false }: EndedHunt,
   reporters: ReporterSet | undefined,
   context: CommandContext,
 ): Promise<number> {
   const { out, err } = context;
   // Reporters replay the entries that they explain, and the cases say all that the scenarios would.
   const cases = { ...report, entries: report.entries.filter(({ found }) => found !== undefined) };
-  const errors = [...(reporters?.end(report, await extrasFor(cases, reporters, context, own)) ?? []), ...earlier];
-  const exitCode = conclude(errors, exitCodeOf(report), context);
+  const awaitsMerge = hasBlob && awaitsOtherShards(report);
+  const ownCode = awaitsMerge ? ExitCode.AS_EXPECTED : exitCodeOf(report);
+  const ofReporters = reporters?.end(report, {
+    ...(await extrasFor(cases, reporters, context, own)),
+    exitCode: ownCode,
+  });
+  const errors = [...(ofReporters ?? []), ...earlier];
+  const exitCode = conclude(errors, ownCode, context);
+  if (awaitsMerge) out.write(`${out.say("run-merge-decides")}\n`);
   const path = reporters?.pathOf("html") ?? (isPageWanted() ? tryToWritePage(report, own, err) : undefined);
   if (path !== undefined && !errors.some((error) => error.path === path))
     out.write(`${highlighted(out.say("hunt-page-written", { path }), path, out.cyan)}\n`);

@@ -1,12 +1,13 @@
 /** `faultline merge` for the parts of a hunt. */
 import { DATA_MARKS } from "../../explain/describe-data.ts";
-import { counted, problemText } from "../../explain/describe-problem.ts";
+import { counted } from "../../explain/describe-problem.ts";
 import { build } from "../../files/build.ts";
 import { MAX_RECORDED_BYTES, type OwnParts } from "../../files/report-page.ts";
 import { printChecklist, printKindsOfItems } from "../../hunt/describe-checklist.ts";
 import { printAdvice, printNothingFound } from "../../hunt/describe-hunt.ts";
 import { printKnown, printNewFindings, printNothingNew } from "../../hunt/describe-known.ts";
 import { summarizeHunt, type HuntReport } from "../../report/hunt/hunt-summary.ts";
+import { listDoubts } from "../../report/hunt/list-doubts.ts";
 import type { MergedHunt } from "../../report/hunt/merge-hunts.ts";
 import { listLimits } from "../../report/limits.ts";
 import { total } from "../../runs/results/tested.ts";
@@ -44,7 +45,7 @@ export function finishMergedHunt(
 
 function printVerdict(out: Terminal, report: HuntReport, verbose: boolean): void {
   const hunt = summarizeHunt(report);
-  const { counts, checklist, failure, findings, problems, advice } = hunt;
+  const { counts, checklist, failure, findings, advice } = hunt;
   const { known = [], verdict } = report;
   // A run with several known findings counts for each, so their sum could exceed all runs.
   const runs = {
@@ -73,8 +74,7 @@ function printVerdict(out: Terminal, report: HuntReport, verbose: boolean): void
   const id = report.ended === "interrupted" ? "hunt-interrupted" : "hunt-undecided";
   const undecided = out.say(id, { runs: counted("run", counts.seeds, out.language) });
   printWrapped(out, `${DATA_MARKS.untested} ${undecided}`, "  ", out.yellow);
-  for (const message of hunt.pending ?? []) printWrapped(out, `  ${out.render(message)}`, "    ");
-  for (const problem of problems) printWrapped(out, `  ${problemText(problem, out.language)}`, "    ");
+  for (const doubt of listDoubts(hunt, out.language)) printWrapped(out, `  ${doubt}`, "    ");
 }
 
 /** The page shows one run for each finding, or else the example of the first part that has one. */

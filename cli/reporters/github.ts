@@ -34,6 +34,7 @@ import {
 import { partFailures, replayOf } from "./wording.ts";
 import { describeKnown } from "../../report/describe-known.ts";
 import { listLimits } from "../../report/limits.ts";
+import { listOmissions } from "../../report/omissions.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 
 /** GitHub shows at most ten errors and ten warnings of each step. */
@@ -67,6 +68,9 @@ export class GitHubReporter implements Reporter {
     const { language } = this.out;
     const limits = listLimits(whole, language);
     const all = [
+      ...listOmissions(report, language)
+        .filter(({ isOwed }) => isOwed)
+        .map(({ text }): Annotation => ({ level: "warning", title: this.out.say("results-undecided"), message: text })),
       ...limits
         .filter(({ isMajor }) => isMajor)
         .map((limit): Annotation => ({
@@ -237,6 +241,7 @@ function summary(
     `### ${escapeMarkdown(heading.join(" · "))}`,
     "",
     ...unfinished.flatMap((sentence) => [escapeMarkdown(sentence), ""]),
+    ...listOmissions(report, language).flatMap(({ text }) => [escapeMarkdown(text), ""]),
     ...limitLines(
       limits.filter(({ isMajor }) => isMajor),
       out,

@@ -28,6 +28,7 @@ import { isMetUntested, judgeClaimAsTest } from "./test-marks.ts";
 import { partFailures, replayOf } from "./wording.ts";
 import { describeFinding, describeKnown } from "../../report/describe-known.ts";
 import { listLimits } from "../../report/limits.ts";
+import { listOmissions } from "../../report/omissions.ts";
 import { retestTexts } from "../../report/describe-retest.ts";
 import { render } from "../../messages/render.ts";
 
@@ -51,7 +52,7 @@ export class JUnitReporter implements Reporter {
     const cases = results.map((result) =>
       modeCase(report, result, timings.entrySeconds[report.entries.indexOf(result.entry)] ?? 0, explained),
     );
-    cases.push(...knownCases(report), ...unfinishedCases(report), ...limitCases(report));
+    cases.push(...knownCases(report), ...omissionCases(report), ...unfinishedCases(report), ...limitCases(report));
     // Claims are judged only after merging all shards.
     if (report.shard === null) cases.push(...report.claims.map(claimCase));
     if (report.marks !== undefined && report.marks.withinSeeds !== null)
@@ -172,6 +173,18 @@ function knownCases({ known = [] }: SuiteReport): TestCase[] {
     const text = describeKnown(each, "en");
     const outcome: JunitResult = { element: "skipped", type: "known", message: text, text };
     return { classname: "known", name: each.case, time: 0, outcome: each.runs > 0 ? outcome : undefined, output: text };
+  });
+}
+
+function omissionCases(report: SuiteReport): TestCase[] {
+  return listOmissions(report, "en").map(({ name, text, isOwed }) => {
+    const outcome: JunitResult = {
+      element: "skipped",
+      type: isOwed ? "undecided" : "other-design",
+      message: text,
+      text,
+    };
+    return { classname: "not run", name, time: 0, outcome, output: text };
   });
 }
 

@@ -2,11 +2,12 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { scenarioWord } from "../../report/suite-report.ts";
 import type { Case } from "../../runs/plans/case.ts";
+import type { LedgerRow } from "../../runs/results/ledger.ts";
 import type { SuiteCase } from "../../runs/suite.ts";
 import { isForeseen, type Expectation } from "../../runs/scenario.ts";
 import { keptCases } from "../../scenarios/suites/kept-cases.ts";
 import { readKnownCases, type KnownCase } from "../../hunt/known-cases.ts";
-import { JSON_FILE, loadCase, readDesignOfCase } from "../../hunt/read-case.ts";
+import { hasLostDesign, JSON_FILE, listCases, loadCase, oweCase, readDesignOfCase } from "../../hunt/read-case.ts";
 import { isSameTopology } from "../../loading/find-topology.ts";
 import { readTextFile } from "../../files/read-text-file.ts";
 import { looksLikePlan } from "../../loading/scenario-word.ts";
@@ -22,27 +23,36 @@ export function isSavedCase(word: string): boolean {
   return existsSync(word) ? looksLikePlan(readTextFile("trace", word)) : keptCases().has(word);
 }
 
+/** The cases that the user has named, one by one or by their folder. */
+interface NamedCases {
+  readonly files: readonly string[];
+  readonly folder: string | undefined;
+}
+
 /**
  * Reads saved cases. A case contains its whole plan, so it runs whichever scenarios run beside it.
  *
  * @param chosen the designs whose cases run; none for all
- * @param note is told of each case of another design
  * @throws UsageError for a file that is not a case, and for a case of a chosen design that cannot run
  */
 export async function readCases(
-  files: readonly string[],
+  { files, folder }: NamedCases,
   chosen: readonly string[],
   request: SuiteRequest,
-  note: Note,
-): Promise<SuiteCase[]> {
+): Promise<Required<Pick<SuiteRequest, "cases" | "skippedCases" | "ledger">>> {
   const { modes } = request;
   const designs = [...chosen, ...modes.map(({ topology }) => topology)];
   const cases: SuiteCase[] = [];
-  for (const source of new Map(files.map((file) => [resolve(file), file])).values()) {
+  const skippedCases: { case: string; design: string }[] = [];
+  const ledger: LedgerRow[] = [];
+  const inFolder = folder === undefined ? [] : listCases(folder);
+  for (const source of new Map([...files, ...(inFolder ?? [])].map((file) => [resolve(file), file])).values()) {
     const named = readDesignOfCase(source);
     const design = designs.find((each) => isSameTopology(each, named));
     if (design === undefined && chosen.length > 0) {
-      note(text("run-case-skipped", { file: source, topology: named }));
+      // Several designs may share a folder, and another command runs the cases of each.
+      if (hasPath(files, source) || hasLostDesign(source)) ledger.push(oweCase(source));
+      else skippedCases.push({ case: source, design: named });
       continue;
     }
     const { plan, saved, scenarioWord: savedWord } = await loadCase(source, design);
@@ -56,7 +66,15 @@ export async function readCases(
       expectation: expectationOfCase(saved?.shows, mode),
     });
   }
-  return cases;
+  // A new project has an empty folder, in which the first failure of a scenario will be saved.
+  const awaitsFirstCase = inFolder?.length === 0 && modes.length + cases.length + request.cases.length > 0;
+  const done = cases.some(({ source }) => hasPath(inFolder ?? [], source));
+  if (folder !== undefined && !awaitsFirstCase) ledger.push({ kind: "cases", name: folder, done });
+  return { cases, skippedCases, ledger };
+}
+
+function hasPath(paths: readonly string[], path: string): boolean {
+  return paths.some((each) => resolve(each) === resolve(path));
 }
 
 /**

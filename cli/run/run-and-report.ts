@@ -3,6 +3,7 @@ import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { isTraceScenario } from "../../scenarios/traces/trace-scenario.ts";
 import { printKnown } from "../../hunt/describe-known.ts";
+import { printOmissions } from "../../hunt/describe-omissions.ts";
 import { writeBlob } from "./blob.ts";
 import { build } from "../../files/build.ts";
 import { saveFailures, type SavedFailure } from "./save-failures.ts";
@@ -14,7 +15,6 @@ import { checkOutput, OutputError } from "../../files/output-file.ts";
 import { Progress } from "../shell/progress.ts";
 import { tuneForSuites } from "../shell/v8-options.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
-import { nameConclusion } from "../reporters/conclusion.ts";
 import { ReporterSet } from "../reporters/reporter-set.ts";
 import type { RunTitle } from "../reporters/reporter.ts";
 import { counted } from "../../explain/describe-problem.ts";
@@ -51,10 +51,6 @@ export async function runAsAsked(
   const { blob, cases, resume } = parsed.values;
   const { err } = context;
   for (const note of notes) printWrapped(err, wordsOf(note, err.language), "  ", err.yellow);
-  if (parsed.values.suite === undefined && request.modes.length + request.cases.length === 0) {
-    err.write(`${nameConclusion(ExitCode.UNKNOWN, err)} · ${err.say("run-cases-none")}\n`);
-    return ExitCode.UNKNOWN;
-  }
   const reporters = new ReporterSet(parsed.lists.reporter, context.out);
   const file = resume === undefined ? undefined : new RunFile(resume);
   if (blob !== undefined) checkOutput(blob);
@@ -80,6 +76,7 @@ export async function runAsAsked(
   if ((testsCases || shrunk !== undefined) && reporters.printsList)
     await tellFirstFailure(report, shrunk ? [shrunk] : (extras.explained ?? []), kept?.saved ?? [], context);
   printKnown(err, report);
+  printOmissions(err, report);
   const ending = conclude(errors, exitCode, context);
   reporters.conclude(report, ending, context, (performance.now() - runsEnded) / 1000);
   return ending;
@@ -160,6 +157,7 @@ export async function finishReport(
 ): Promise<number> {
   const errors = reporters.end(report, await extrasFor(report, reporters, context));
   printKnown(context.err, report);
+  printOmissions(context.err, report);
   const exitCode = conclude(errors, exitCodeOf(report), context);
   reporters.conclude(report, exitCode, context);
   return exitCode;

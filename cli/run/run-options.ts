@@ -24,7 +24,7 @@ import { sourcesOf } from "../../loading/sources.ts";
 import { plannedSeeds, seedsToRun, type SuiteRequest } from "./suite-request.ts";
 import { TRACE_OPTIONS } from "../../loading/trace-options.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
-import { listCases } from "../../hunt/read-case.ts";
+import { oweKnownCases } from "../../hunt/known-cases.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
 import { expandDesignName } from "../../scenarios/definition/short-names.ts";
 
@@ -42,7 +42,7 @@ export interface RunOptions {
   readonly tries: number;
   /** Whether the story of the first failure is told from a smaller plan. */
   readonly shrinksFirst: boolean;
-  /** Warnings about what runs differently than the user may expect, such as skipped scenarios and cases. */
+  /** Warnings about what runs differently than the user may expect, such as skipped scenarios. */
   readonly notes: readonly Sentence[];
 }
 
@@ -96,15 +96,12 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
         ? await requestOwnSuite(parsed.words.join(" ") || (cases ?? ""), listed, options, part)
         : await requestScenario(await chooseAll("run", scenario, chosen, values), options, part);
   const lanes = numberOfWorkers(values.workers);
-  const inFolder = cases === undefined ? [] : listCases(cases);
-  if (inFolder === undefined) note(text("run-no-cases", { folder: cases ?? "" }));
-  else files.push(...inFolder);
   // No scenario has checked the names of the designs, and a misspelt one would skip its cases.
   for (const topology of hasOnlyCases ? chosen : []) {
     await loadTopology(topology);
     findTopology(topology);
   }
-  const kept = await readCases(files, chosen, request, note);
+  const { cases: kept, skippedCases, ledger: ofCases } = await readCases({ files, folder: cases }, chosen, request);
   const designs = kept.map(({ plan }) => plan.topology);
   const ofModes = request.sources ?? [];
   const added = sourcesOf([], designs).filter(({ path }) => ofModes.every((source) => source.path !== path));
@@ -113,7 +110,13 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
   const all = { ...request, cases: [...kept, ...request.cases], known, sources: [...ofModes, ...added] };
   const workers = Math.max(1, Math.min(lanes, seedsToRun(all) + kept.length * variants));
   return {
-    request: { ...all, workers, variants },
+    request: {
+      ...all,
+      workers,
+      variants,
+      skippedCases,
+      ledger: [...ofCases, ...oweKnownCases(parsed.lists.known, known)],
+    },
     tries,
     shrinksFirst,
     notes: [...notes, ...describeExtraSeeds(request)],

@@ -6,6 +6,7 @@ import type { EntrySubject } from "../../report/entry-record.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { TableDefinition } from "../../runs/results/comparison-table.ts";
 import type { OwedRow } from "../../runs/results/named-rows.ts";
+import type { LedgerRow } from "../../runs/results/ledger.ts";
 import { belongsTo, type Shard, type SuiteCase, type SuiteMode } from "../../runs/suite.ts";
 import type { KnownCase } from "../../hunt/known-cases.ts";
 
@@ -15,6 +16,10 @@ export interface SuiteRequest {
   readonly suite: string | undefined;
   readonly modes: readonly RequestedMode[];
   readonly cases: readonly SuiteCase[];
+  /** The cases of the named folder that belong to other designs. Default none. */
+  readonly skippedCases?: NonNullable<SuiteReport["skippedCases"]>;
+  /** The rows for the named cases and their folder. Default none. */
+  readonly ledger?: readonly LedgerRow[];
   /** The cases of `--known`, whose plans name designs of this request. Default none. */
   readonly known?: readonly KnownCase[];
   /** The number of variants to try of each case that is expected to hold, and does. Default none. */

@@ -1,7 +1,7 @@
 import type { HuntResult } from "../../hunt/hunt-result.ts";
 import { printHunt, resultOfHunt } from "../../hunt/describe-hunt.ts";
 import { huntDesign } from "../../hunt/hunt-design.ts";
-import { readKnownCases } from "../../hunt/known-cases.ts";
+import { oweKnownCases, readKnownCases } from "../../hunt/known-cases.ts";
 import { huntReport } from "../../hunt/hunt-report.ts";
 import { PageRecorder } from "../../hunt/page-recorder.ts";
 import { refuseForeignFile } from "../../files/command-outputs.ts";
@@ -31,6 +31,7 @@ export async function huntOnThisThread(
     refuseForeignFile(page, "page");
     checkOutput(page);
   }
+  const knownCases = readKnownCases(known ?? [], wordFor(id));
   const startedAt = new Date();
   const recorder = page === undefined ? undefined : new PageRecorder({ design, word });
   const outcome = await huntDesign({
@@ -38,7 +39,8 @@ export async function huntOnThisThread(
     word,
     seed,
     cases,
-    known: known && readKnownCases(known, wordFor(id)),
+    known: known && knownCases,
+    ledger: oweKnownCases(known ?? [], knownCases),
     workers: 1,
     search: { runs, seconds: Infinity },
     shrinking: { runs: tries },

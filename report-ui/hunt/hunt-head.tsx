@@ -1,11 +1,13 @@
 import { useEffect } from "preact/hooks";
 import { describeHarm } from "../../explain/describe-data.ts";
 import { limitText } from "../../explain/describe-limits.ts";
-import { counted, problemText } from "../../explain/describe-problem.ts";
+import { counted } from "../../explain/describe-problem.ts";
+import { controlsLines } from "../../explain/describe-tested.ts";
 import { render, say, type Language } from "../../messages/render.ts";
 import { describeKnown } from "../../report/describe-known.ts";
 import { describeUnfinishedChecklist, isUnfinished } from "../../report/hunt/checklist-result.ts";
 import type { HuntSummary } from "../../report/hunt/hunt-summary.ts";
+import { listDoubts } from "../../report/hunt/list-doubts.ts";
 import { listLimitsOfHunt } from "../../report/hunt/untested.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { NOTHING_TESTED, total } from "../../runs/results/tested.ts";
@@ -46,6 +48,7 @@ export function HuntHead({ report, hunt }: { readonly report: SuiteReport; reado
     page.say("replay-seed", { seed: report.options.firstSeed }),
   ];
   const isDecided = report.verdict === "as-expected" || report.verdict === "unexpected";
+  const controls = findings.length > 0 ? [] : controlsLines(counts.tested ?? NOTHING_TESTED, language);
   const notes = listNotes(report, hunt, language);
   return (
     <header class="hunt-head" data-result={result} data-harmed={hunt.allowedHarms.length > 0}>
@@ -63,6 +66,9 @@ export function HuntHead({ report, hunt }: { readonly report: SuiteReport; reado
           </>
         )}
       </p>
+      {controls.map(({ text }) => (
+        <p key={text}>{page.say("controls-summary", { text })}</p>
+      ))}
       {notes.length > 0 && (
         <ul class="hunt-notes">
           {notes.map((note) => (
@@ -82,7 +88,7 @@ function classify({ verdict, ended, known = [], hunt }: SuiteReport): Result {
 }
 
 function listNotes({ verdict, ended, known = [] }: SuiteReport, hunt: HuntSummary, language: Language): string[] {
-  const { failure, findings, problems, allowedHarms } = hunt;
+  const { failure, findings, allowedHarms } = hunt;
   const harms = allowedHarms.map((harm) =>
     say(language, "hunt-page-harm", { runs: counted("run", harm.runs, language), harm: describeHarm(harm, language) }),
   );
@@ -90,7 +96,7 @@ function listNotes({ verdict, ended, known = [] }: SuiteReport, hunt: HuntSummar
   const notes = [
     ...(verdict === "failed" ? [failure ? render(failure, language) : say(language, "results-unreliable")] : []),
     ...(ended === "interrupted" ? [say(language, "hunt-page-interrupted")] : []),
-    ...(verdict === "undecided" ? problems.map((problem) => problemText(problem, language)) : []),
+    ...(verdict === "undecided" ? listDoubts(hunt, language) : []),
     ...listLimitsOfHunt(hunt, language).flatMap((limit) => (limit.isMajor ? limitText(limit, language) : [])),
     ...(unfinished === undefined ? [] : [unfinished]),
     ...known.map((each) => describeKnown(each, language)),

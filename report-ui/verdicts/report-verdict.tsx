@@ -8,6 +8,7 @@ import { claimAgreement } from "../../report/judge-suite.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { formatCommand } from "../../explain/replay-command.ts";
 import { listLimits } from "../../report/limits.ts";
+import { listOmissions } from "../../report/omissions.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { sumCounts } from "../../report/sum-counts.ts";
 import { total } from "../../runs/results/tested.ts";
@@ -105,6 +106,7 @@ function describeLimits(report: SuiteReport, language: Language): string[] {
     ...(ended === "interrupted" ? [say(language, "console-interrupted")] : []),
     ...(ended === "bail" ? [say(language, "run-bailed")] : []),
     ...outOfTimeTexts(report, entries, language),
+    ...listOmissions(report, language).map(({ text }) => text),
     ...listLimits(report, language).map((limit) => limitText(limit, language)),
     ...leftOut.map((name) => say(language, `run-${name}-left-out`)),
   ];

@@ -1,5 +1,6 @@
 /** Joins the reports of the parts of a hunt. */
 import { judgeCounts } from "../../runs/results/agreement.ts";
+import { sumLedger } from "../../runs/results/ledger.ts";
 import { total } from "../../runs/results/tested.ts";
 import { compareFindingNeeds, nameFinding, sumKnown } from "../describe-known.ts";
 import { joinEntries, joinExpectations } from "../join-entries.ts";
@@ -7,7 +8,7 @@ import { checkParts, latest, mergeTimings, type NamedReport } from "../merge-rep
 import type { SuiteReportEntry } from "../suite-report.ts";
 import { sumChecklist, type ChecklistResult } from "./checklist-result.ts";
 import type { HuntDetails, HuntFinding } from "./hunt-schema.ts";
-import { isHunt, summarizeHunt, type HuntReport } from "./hunt-summary.ts";
+import { isHunt, summarizeHunt, sumScenarios, type HuntReport } from "./hunt-summary.ts";
 import type { UnreachedCode } from "./unreached.ts";
 
 export interface MergedHunt {
@@ -21,7 +22,7 @@ export function mergeHunts(parts: readonly NamedReport[]): MergedHunt {
   // Each machine draws its own first seed unless the user names one.
   checkParts(parts, ["firstSeed"]);
   const reports = parts.map(({ report }) => report).filter(isHunt);
-  const [first] = reports as [HuntReport];
+  const [{ ledger: _, ...first }] = reports as [HuntReport];
   const hunts = reports.map(({ hunt }) => hunt);
   const groups = groupFindings(reports);
   const huntRuns = total(reports, (report) => summarizeHunt(report).counts.seeds);
@@ -33,10 +34,12 @@ export function mergeHunts(parts: readonly NamedReport[]): MergedHunt {
     ...groups.flatMap(({ entry }) => entry ?? []).map((entry) => countAll(entry, huntRuns)),
     ...scenarios,
   ];
-  const { counts, data } = summarizeHunt({ ...first, entries });
+  const findings = groups.map(({ finding }) => finding);
+  const hasFailed = reports.some(({ verdict }) => verdict === "failed");
+  const ledger = findings.length > 0 || hasFailed ? [] : sumLedger(reports.flatMap((report) => report.ledger ?? []));
+  const { counts, data } = sumScenarios(scenarios, ledger);
   const expectation = joinExpectations({ kind: "holds" }, scenarios);
   const { problems } = judgeCounts(counts, { expectation, firstSeed: 0, whole: true, data });
-  const findings = groups.map(({ finding }) => finding);
   const known = sumKnown(reports);
   const ended = latest(reports.map((report) => report.ended));
   const pending = groupBy(
@@ -49,9 +52,10 @@ export function mergeHunts(parts: readonly NamedReport[]): MergedHunt {
     ...first,
     shard: null,
     ended,
-    verdict: reports.some(({ verdict }) => verdict === "failed") ? "failed" : withoutFailure,
+    verdict: hasFailed ? "failed" : withoutFailure,
     entries,
     ...(known.length > 0 && { known }),
+    ...(ledger.length > 0 && { ledger }),
     hunt: { ...mergeDetails(hunts), findings, problems, ...(pending.length > 0 && { pending }) },
     timings: { ...mergeTimings(reports), entrySeconds: entries.map(() => 0) },
   };

@@ -6,6 +6,7 @@ import { listMainFailures } from "../../explain/summarize-tested.ts";
 import { faultName, say, type Language } from "../../messages/render.ts";
 import { countUntestedRuns } from "../../runs/results/data-tally.ts";
 import { isGap, missesByClass } from "../../runs/results/gaps.ts";
+import { findOpenRows } from "../../runs/results/ledger.ts";
 import {
   findEmptyNodes,
   findIdleInvariants,
@@ -53,7 +54,11 @@ const NEEDING_RUNS: ReadonlySet<LimitKind> = new Set([
 ]);
 
 export function listLimitsOfHunt(hunt: EndedHunt, language: Language): Limit[] {
-  const major = describeLimitsOfRuns(hunt.counts.tested ?? NOTHING_TESTED, language);
+  const { tested = NOTHING_TESTED } = hunt.counts;
+  // A goal that the hunt owes is no limit of its verdict, but the reason for it.
+  const owed = findOpenRows(tested.ledger).filter(({ kind }) => kind === "declared-fault" || kind === "action");
+  const goals = (tested.goals ?? []).filter((goal) => !owed.some(({ name }) => name === goal.name));
+  const major = describeLimitsOfRuns({ ...tested, goals }, language);
   const all = [
     ...findCode(hunt),
     ...findChecks(hunt, language),

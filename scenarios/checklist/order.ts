@@ -20,7 +20,7 @@ import type { Item } from "./item.ts";
  */
 const STAGES = ["opening", "first-round", "subject", "rest", "costly"] as const;
 
-export type Stage = (typeof STAGES)[number];
+type Stage = (typeof STAGES)[number];
 
 /** What the order depends on, apart from the items of a kind. */
 export interface KindTraits {
@@ -51,8 +51,19 @@ interface ListedKind<Listed> {
   readonly items: readonly Listed[];
 }
 
+/** Where an item stands in its checklist. */
+export interface Place {
+  readonly stage: Stage;
+  /**
+   * Whether it is the first item of a basic kind, or would be with another seed. No hunt passes before it has tried one such
+   * item of each kind. The basic kinds of a cluster or an application are those of its opening. A single store has no
+   * subject but its disk, so those of its first round are basic too.
+   */
+  readonly isBasic: boolean;
+}
+
 interface Placed<Listed> {
-  readonly item: Listed & { readonly stage: Stage };
+  readonly item: Listed & Place;
   readonly isSubject: boolean;
   /** Whether it is the most basic item of its kind. */
   readonly isFirst: boolean;
@@ -68,12 +79,12 @@ export function orderItems<Listed extends RankedItem>(
   kinds: readonly ListedKind<Listed>[],
   design: Topology,
   survey: DesignSurvey,
-): (Listed & { readonly stage: Stage })[] {
+): (Listed & Place)[] {
   // The sort is stable, so the kinds of the subject come before others that are equally urgent.
   const placed = kinds
     .map(({ traits, items }) => ({ urgency: findUrgency(traits, design, survey), items }))
     .sort((a, b) => Number(a.urgency.subject === undefined) - Number(b.urgency.subject === undefined))
-    .flatMap(({ urgency, items }) => placeItems(items, urgency))
+    .flatMap(({ urgency, items }) => placeItems(items, urgency, findSubject(survey) !== undefined))
     .sort(comparePlaces);
   return STAGES.flatMap((stage) => {
     const own = placed.filter(({ item }) => item.stage === stage);
@@ -101,11 +112,21 @@ function findUrgency(traits: KindTraits, design: Topology, survey: DesignSurvey)
   return { subject: tests === subject ? subject : undefined, opens, isCostly, needsPhases };
 }
 
-function placeItems<Listed extends RankedItem>(items: readonly Listed[], urgency: Urgency): Placed<Listed>[] {
+function placeItems<Listed extends RankedItem>(
+  items: readonly Listed[],
+  urgency: Urgency,
+  hasSubject: boolean,
+): Placed<Listed>[] {
   const sorted = items.toSorted((a, b) => a.rank - b.rank || compareNeeds(a.needs, b.needs));
   const first = sorted.find(({ needs }) => needs !== "strict-posix");
+  const firstStage = first && findStage(first, true, urgency);
+  const isBasicKind = firstStage === "opening" || (firstStage === "first-round" && !hasSubject);
   return sorted.map((item, place) => ({
-    item: { ...item, stage: findStage(item, item === first, urgency) },
+    item: {
+      ...item,
+      stage: findStage(item, item === first, urgency),
+      isBasic: isBasicKind && item.rank === first?.rank && item.needs === first.needs,
+    },
     isSubject: urgency.subject !== undefined,
     isFirst: item === first,
     turn: place - sorted.findIndex(({ rank, needs }) => rank === item.rank && needs === item.needs),

@@ -122,7 +122,7 @@ async function writePages({ check }, folder) {
 
   const store = join(project, "store.mjs");
   appendFileSync(store, "function installSnapshot() { data.clear(); }\n");
-  const clean = await hunt("./design.mjs --runs 2 --json");
+  const clean = await hunt("./design.mjs --runs 13 --json");
   const isApart = clean.stderr.endsWith(" out/hunt.html\n") && clean.stdout.endsWith("}\n");
   check("with --json, the path of the page is on standard error", isApart, clean.stderr);
   renameSync(join(project, "out/hunt.html"), join(folder, "clean.html"));

@@ -4,7 +4,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync } from "node:
 import { dirname, join } from "node:path";
 import { parse } from "yaml";
 import { check } from "../package/tools.js";
-import { createProject, HUNT_RUNS, ROOT, start } from "./project.js";
+import { createProject, forgetCases, HUNT_RUNS, ROOT, start } from "./project.js";
 
 const WORKFLOW = join(ROOT, "deploy/github/faultline.yml");
 const HUNT_WORKFLOW = join(ROOT, "deploy/github/hunt.yml");
@@ -46,7 +46,7 @@ export async function checkGitHub(programs, folder) {
   for (const number of shard.strategy.matrix.shard) {
     codes.push((await runJob(project, shard, { ...shard.env, SHARD: String(number) })).code);
     // Each job has its own checkout.
-    rmSync(join(project, "cases"), { recursive: true, force: true });
+    forgetCases(project);
   }
   check("one shard of the workflow finds the bug", codes.toSorted((a, b) => a - b).join() === "0,0,0,1", codes.join());
   const summary = join(folder, "summary.md");

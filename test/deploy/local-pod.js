@@ -1,8 +1,8 @@
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { LOOPBACK } from "./control-plane.js";
-import { start } from "./project.js";
+import { forgetCases, start } from "./project.js";
 
 /**
  * Does a kubelet's work for one pod, with local processes in place of containers and folders in place of volumes. Commands,
@@ -101,7 +101,7 @@ export class LocalPod {
     this.process = start(words, this.#project, { ...variables, ...environment });
     const [code] = await once(this.process.child, "close");
     // The cases that a container has saved in its image end with it.
-    rmSync(join(this.#project, "cases"), { recursive: true, force: true });
+    forgetCases(this.#project);
     if (code === null) throw new Error(`a signal killed ${words.join(" ")}\n${this.process.output}`);
     return code;
   }

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { cpSync, mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 
 export const ROOT = join(import.meta.dirname, "../..");
@@ -21,10 +21,17 @@ const started = new Set();
 export function createProject(folder) {
   cpSync(join(import.meta.dirname, "project"), folder, { recursive: true });
   writeFileSync(join(folder, "package.json"), "{}");
+  forgetCases(folder);
   mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
   symlinkSync(ROOT, join(folder, "node_modules/faultline"));
   symlinkSync("../faultline/cli/faultline.js", join(folder, "node_modules/.bin/faultline"));
   return folder;
+}
+
+/** Leaves the folder of cases empty, as in a new checkout or container. @param {string} project */
+export function forgetCases(project) {
+  rmSync(join(project, "cases"), { recursive: true, force: true });
+  mkdirSync(join(project, "cases"));
 }
 
 /**

@@ -88,7 +88,7 @@ const everyReporter = (command: string): string =>
 
 test.each([
   `run register --design single --seed 1 --workers 1 --blob ~/run/blob ${everyReporter("run")}`,
-  `hunt single --runs 1 --seed 1 --workers 1 --blob ~/hunt/blob ${everyReporter("hunt")}`,
+  `hunt single --runs 20 --seed 1 --workers 1 --blob ~/hunt/blob ${everyReporter("hunt")}`,
   "replay register --design single --seed 1 --history ~/history",
 ])("a command replaces its own outputs: %s", { tags: ["slow"] }, async (words) => {
   expect((await faultline(inFolder(words))).code).toBe(0);

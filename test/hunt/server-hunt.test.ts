@@ -7,9 +7,9 @@ import { JUnitReporter } from "../../cli/reporters/junit.ts";
 import { printToConsole, warnings } from "../../host/warnings.ts";
 import { listAdvice } from "../../hunt/advice.ts";
 import { printHunt } from "../../hunt/describe-hunt.ts";
-import { huntDesign, type HuntRequest } from "../../hunt/hunt-design.ts";
+import { huntDesign, type HuntOutcome, type HuntRequest } from "../../hunt/hunt-design.ts";
 import { huntJson, huntReport } from "../../hunt/hunt-report.ts";
-import { drawItems } from "../../hunt/hunt-part.ts";
+import { drawItems, keepFirstOfKinds } from "../../hunt/hunt-part.ts";
 import { forgetResults, NEW_HUNT } from "../../hunt/hunt-state.ts";
 import { runOnThisThread, thisThread, type PlanRunner } from "../../hunt/plan-runner.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
@@ -17,6 +17,9 @@ import { checkedTopology } from "../../loading/load-topology.ts";
 import { sumChecklist } from "../../report/hunt/checklist-result.ts";
 import { mergeHunts } from "../../report/hunt/merge-hunts.ts";
 import { readSuiteReport } from "../../report/suite-report.ts";
+import { drawPlan } from "../../runs/plans/draw-plan.ts";
+import type { Plan } from "../../runs/plans/plan.ts";
+import { findOpenRows } from "../../runs/results/ledger.ts";
 import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
@@ -28,6 +31,19 @@ const createStore = (save = SAVE.synchronous) => checkedTopology("store", design
 const runSerial: ReturnType<typeof runOnThisThread> = (...given) => runOnThisThread(createStore())(...given);
 let surveyed: ReturnType<typeof runSerial> | undefined;
 const surveySerial = () => (surveyed ??= runSerial(calmPlan(createStore()), undefined, { surveys: true }));
+
+let crashed: ReturnType<typeof runSerial> | undefined;
+
+/** If only the order of the runs matters, one real run with a kill and a power loss stands for all. */
+async function runAlike({ seed }: Plan) {
+  crashed ??= surveySerial().then(({ survey }) => {
+    const design = createStore();
+    const { items } = huntSchedule(design, survey).planChecklist(1);
+    const item = items.find(({ kind }) => kind === "check-recovery");
+    return runSerial(drawPlan(item.scenario, design.id, item.seed));
+  });
+  return { ...(await crashed), seed };
+}
 
 function hunt(runs: number, run: PlanRunner = runSerial, workers = 1, more: Partial<HuntRequest> = {}) {
   warnings.printWith(() => undefined);
@@ -44,6 +60,8 @@ function hunt(runs: number, run: PlanRunner = runSerial, workers = 1, more: Part
     ...more,
   });
 }
+
+const listOpen = ({ ledger }: HuntOutcome): string[] => findOpenRows(ledger).map(({ name }) => name);
 
 test(
   "only a server whose requests overlap gets its races early, but every server gets stalled disks",
@@ -76,17 +94,16 @@ test("parts with different first seeds try each item once, and those with the sa
   expect(new Set(seeds).size).toBe(seeds.length);
 });
 
-test("after a change of the server, the items that were tried longest ago come first", async () => {
+test("after a change of the server, each basic kind comes first, and then the items that were tried longest ago", async () => {
   const [design, { survey }] = [createStore(), await surveySerial()];
-  const ids = huntSchedule(design, survey)
-    .planChecklist(1)
-    .items.map(({ id }) => id)
-    .toReversed();
+  const listed = huntSchedule(design, survey).planChecklist(1).items.toReversed();
+  const ids = listed.map(({ id }) => id);
+  const basic = keepFirstOfKinds(listed.filter(({ isBasic }) => isBasic)).map(({ id }) => id);
   const items = Object.fromEntries(ids.map((id, place) => [id, { run: place + 1, result: "passed" }]));
   const { runAt } = huntSchedule(design, survey, { earlier: forgetResults({ ...NEW_HUNT, runs: ids.length, items }) });
   const tried = Array.from({ length: 30 }, (_, index) => runAt(index, 1)).flatMap(({ id }) => id ?? []);
-  expect(tried.length).toBeGreaterThan(3);
-  expect(tried).toEqual(ids.slice(0, tried.length));
+  expect(tried.length).toBeGreaterThan(basic.length + 3);
+  expect(tried).toEqual([...new Set([...basic, ...ids])].slice(0, tried.length));
 });
 
 test("short hunts with new seeds reach every item", async () => {
@@ -105,12 +122,38 @@ test("a hunt whose default limit ends it within its checklist is undecided, also
   expect(mergeHunts([{ name: "part", report: huntReport(outcome, new Date()) }]).report.verdict).toBe("undecided");
 });
 
-test("a hunt that ends within its checklist passes, and says how to reach the end", async () => {
+test("a hunt is undecided until it has tried each basic kind, and says how many runs that takes", async () => {
+  const short = await hunt(2, runAlike);
+  expect(short.verdict).toBe("undecided");
+  expect(listOpen(short)).toContain("check-write");
+  expect(listAdvice(short, false)).toContainEqual({
+    message: { id: "hunt-next-basic", params: {} },
+    lines: [`npx faultline hunt ./store.mjs --seed 1 --runs ${short.basicRuns}`],
+  });
+  const almost = await hunt(short.basicRuns - 3, runAlike, 1, { earlier: short.state });
+  expect([almost.verdict, listOpen(almost).length]).toEqual(["undecided", 1]);
+  expect((await hunt(1, runAlike, 1, { earlier: almost.state })).verdict).toBe("nothing-found");
+});
+
+test("parts with different seeds begin with their own basic items, which add up to all basic kinds", async () => {
+  const parts = [];
+  for (const index of [1, 2]) {
+    const part = { shard: { index, of: 2 }, seed: 100 * index };
+    const { basicRuns } = await hunt(1, runAlike, 1, part);
+    parts.push({ name: `part ${index}`, report: huntReport(await hunt(basicRuns, runAlike, 1, part), new Date()) });
+  }
+  const { verdict, ledger } = mergeHunts(parts).report;
+  expect(verdict).toBe("as-expected");
+  const listKinds = (rows = ledger) => rows.flatMap(({ kind, name }) => (kind === "checklist" ? name : []));
+  expect(listKinds()).toEqual(listKinds((await hunt(1, runAlike)).ledger));
+});
+
+test("a hunt that ends within its checklist says how to reach the end", async () => {
   const outcome = await hunt(2);
   const { checklist, request } = outcome;
   const { items, ...counts } = sumChecklist(checklist);
   expect(counts).toEqual({ tried: 2, passed: 2, failed: 0, notReached: items - 2 });
-  expect(JSON.parse(huntJson(outcome, "en"))).toMatchObject({ verdict: "nothing-found", checklist });
+  expect(JSON.parse(huntJson(outcome, "en"))).toMatchObject({ verdict: "undecided", checklist });
   expect(readSuiteReport(JSON.parse(JSON.stringify(huntReport(outcome, new Date())))).hunt.checklist).toEqual(
     checklist,
   );
@@ -120,12 +163,12 @@ test("a hunt that ends within its checklist passes, and says how to reach the en
   expect(out.text).toContain(`--seed 1 --runs ${checklist.runsNeeded}\n`);
 
   const timed = { ...request, search: { runs: Infinity, seconds: 120 } };
-  expect(listAdvice({ ...outcome, request: timed, checklistSeconds: { spent: 120, left: 180 } }, false)).toEqual([
+  expect(listAdvice({ ...outcome, request: timed, checklistSeconds: { spent: 120, left: 180 } }, false)).toContainEqual(
     {
       message: { id: "hunt-next-checklist", params: { time: "3 min" } },
       lines: ["npx faultline hunt ./store.mjs --time 7m"],
     },
-  ]);
+  );
 });
 
 test("a hunt accounts for every item that it tried, and says how to replay a run that left the data untested", async () => {
@@ -145,8 +188,9 @@ test("a hunt accounts for every item that it tried, and says how to replay a run
 });
 
 test("JUnit and GitHub's summary say that a hunt has ended within its checklist", async () => {
-  const report = huntReport(await hunt(2), new Date());
-  const unfinished = saying("hunt-checklist-unfinished", { tried: 2, passed: 2 });
+  const { basicRuns: tried } = await hunt(1, runAlike);
+  const report = huntReport(await hunt(tried, runAlike), new Date());
+  const unfinished = saying("hunt-checklist-unfinished", { tried });
   const [junit, annotations] = [textTerminal(), textTerminal()];
   new JUnitReporter(junit).end(report);
   expect(junit.text.match(/<skipped [^>]*type="unfinished"/g)).toHaveLength(1);

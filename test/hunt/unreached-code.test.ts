@@ -46,7 +46,8 @@ interface Hunted {
 
 async function hunt(design: string, limits = "--runs 4 --workers 2"): Promise<Hunted> {
   const { code, out, err } = await faultline(`hunt ${design} --seed 1 ${limits} --json`);
-  expect(code, err).toBe(0);
+  // So short a hunt may not have tried each basic kind of failure.
+  expect([0, 2], err).toContain(code);
   return JSON.parse(out) as Hunted;
 }
 

@@ -90,7 +90,7 @@ function checkCopiedCase(project) {
  */
 function checkIsolationLevels(project) {
   const hunt = (/** @type {string} */ design) =>
-    project.faultline(["hunt", design, "--seed", "1", "--runs", "3", "--tries", "0", "--json"]);
+    project.faultline(["hunt", design, "--seed", "1", "--runs", "20", "--tries", "0", "--json"]);
   for (const level of ["read-committed", "serializable"]) {
     const { status, text } = hunt(`./postgresql/isolation/${level}.mjs`);
     check(`the level ${level} keeps the promise that Hermitage gives it`, status === 0, text.slice(-2000));

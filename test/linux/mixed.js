@@ -33,7 +33,7 @@ export function checkProxy(project) {
     const limits = ["--seed", "1", "--runs", String(runs), "--time", "1h", "--tries", "0", "--workers", "1"];
     return project.faultline(["hunt", "./proxied.mjs", ...limits, "--cases", "proxied-cases"]);
   };
-  const synced = hunt("always", 9);
+  const synced = hunt("always", 20);
   check("a Node proxy before a Redis that syncs keeps its promises", synced.status === 0, synced.text);
   const unsynced = hunt("no", 40);
   check(

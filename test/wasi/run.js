@@ -51,7 +51,7 @@ const SECOND_TIER = {
     const commands = workflow.match(/(?<=run: )(?!npm ci).*/g) ?? [];
     check("the workflow builds, runs and hunts", commands.length === 3, workflow);
     for (const command of commands)
-      await shell(command.replace(/--seeds \d+/, "--seeds 1").replace(" hunt ", " hunt --seed 1 --runs 2 "));
+      await shell(command.replace(/--seeds \d+/, "--seeds 1").replace(" hunt ", " hunt --seed 1 --runs 20 "));
   },
   async examples() {
     for (const name of EXAMPLES) await followSteps(`examples/${name}/README.md`, project);

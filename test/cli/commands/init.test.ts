@@ -20,13 +20,14 @@ const breaking = (design: string): RegExp => pattern`${saying("init-next-break",
 
 const read = (...parts: string[]): string => readFileSync(join(...parts), "utf8");
 
-test("writes five files into a new folder, and says what to do next", async () => {
+test("writes six files into a new folder, and says what to do next", async () => {
   const folder = join(newFolder(), "new");
   const { code, out } = await answer(`init ${folder}`);
   expect(code).toBe(0);
   expect(readdirSync(folder).sort()).toEqual([
     ".github",
     ".gitignore",
+    "cases",
     "design.mjs",
     "design.test.mjs",
     "scenario.mjs",

@@ -81,11 +81,11 @@ test("an allowed loss is a lower bound, and is not followed by 'durable' or 'hol
 });
 
 test("a hunt without a finding has five lines at most, and its lists on request", { tags: ["long"] }, async () => {
-  const hunt = "hunt shared-disk --seed 1 --runs 2 --workers 1";
+  const hunt = "hunt shared-disk --seed 1 --runs 20 --workers 1";
   const [, verdict] = (await answer(hunt)).out.split("\n\n");
   const untested = saying("summary-untested", { names: pattern`.*${saying("untested-lost-disk")}.*` });
   const unreached = saying("hunt-unreached-points", { names: /.*/ });
-  const nothing = saying("hunt-nothing-found", { runs: saying("count-run", { count: 2 }) });
+  const nothing = saying("hunt-nothing-found", { runs: saying("count-run", { count: 20 }) });
   expect(verdict).toMatch(pattern`${saying("summary-tested")}\n.*${untested}\n.*${unreached}\n.*${nothing}`);
   expect(verdict.split("\n").slice(5)).toEqual([]);
   expect((await answer(`${hunt} --verbose`)).out).toMatch(

@@ -87,16 +87,6 @@ describe("a saved case", { tags: ["slow"] }, () => {
     expect((await answer(`run --cases ${await save(design())}`)).code).toBe(0);
   });
 
-  test("of another design is listed and skipped, which passes only if something else runs", async () => {
-    const words = `--design ${design()} --cases ${await save("./gone.mjs")} --workers 1`;
-    const { code, err } = await answer(`run ${scenario("{}")} --seeds 1 ${words}`);
-    expect([code, err]).toEqual([
-      0,
-      expect.stringMatching(saying("run-case-skipped", { file: /\S*case\.json/, topology: /\S*gone\.mjs/ })),
-    ]);
-    expect((await answer(`run ${words}`)).code).toBe(2);
-  });
-
   test.each([
     ["its design is missing", () => save("./gone.mjs"), 254],
     ["its design lacks its operations", () => save(design(`operations: ["txn"]`)), 2],

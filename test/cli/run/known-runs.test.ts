@@ -59,7 +59,7 @@ test("the case of a repaired bug hides no new bug with the same finding", async 
 
 test("a part that cannot begin leaves no earlier blob for the merge", async () => {
   const folder = folderWith({});
-  for (const command of ["run register --seeds 2 --design", "hunt --runs 2"]) {
+  for (const command of ["run register --seeds 2 --design", "hunt --seed 1 --runs 20"]) {
     const part = (design: string) => faultline(`${command} ${design} --workers 1 --shard 1/1 --blob ${folder}/1.blob`);
     await part("single");
     expect((await faultline(`merge ${folder}/1.blob`)).code).toBe(0);

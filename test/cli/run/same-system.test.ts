@@ -56,7 +56,7 @@ test("a model whose environment variable has changed is another system", async (
 test("a saved run that goes differently reveals a change that no hash covers", { tags: ["long"] }, async () => {
   const folder = folderWith({ "design.mjs": diskDesignSource(`readSetting("sync.txt") === "on"`), "sync.txt": "on" });
   const run = `run blackouts --design ${folder}/design.mjs --seeds 1 --workers 1 --resume ${folder}/r.run`;
-  const hunt = `hunt ${folder}/design.mjs --seed 1 --runs 2 --tries 0 --workers 1 --cases ${folder}/cases --resume ${folder}/r.hunt`;
+  const hunt = `hunt ${folder}/design.mjs --seed 1 --runs 20 --tries 0 --workers 1 --cases ${folder}/cases --resume ${folder}/r.hunt`;
   for (const command of [run, run, hunt]) expect((await faultline(command)).code).toBe(0);
   expect((await faultline(hunt)).out).toMatch(saying("hunt-resumed"));
   writeFileSync(`${folder}/sync.txt`, "off");
@@ -82,7 +82,7 @@ test(
       expect((await hunt("other.mjs", 1)).code).toBe(254);
       writeFileSync("design.mjs", diskDesignSource("true"));
       expect((await hunt("design.mjs", 1)).code).toBe(2);
-      expect((await hunt("design.mjs", 2 * runsNeeded)).code).toBe(0);
+      expect((await hunt("design.mjs", Math.max(20, 2 * runsNeeded))).code).toBe(0);
       expect(readState("r.hunt").findings).toMatchObject([{ plan: plan as unknown, runsNeeded: 0 }]);
       expect(readFileSync(`out/${kept}`, "utf8")).toBe(page);
     } finally {

@@ -37,8 +37,8 @@ const inRoot = (habit, data, log) => ["/bin/store", { rootFolder: "ordinary-root
 const hunt = (runs) => ["hunt", "--seed", "1", "--runs", String(runs), "--tries", "0", "--cases", "ordinary-cases"];
 /** A hunt ends at its first finding, so a generous limit costs nothing. */
 const UNTIL_FOUND = hunt(40);
-/** The broken servers show their flaws within as many runs. */
-const AS_LONG = hunt(11);
+/** The broken servers show their flaws within as many runs, and a hunt has then tried each basic kind of failure. */
+const AS_LONG = hunt(14);
 
 /** The name, the program with its options, the command, its exit code, and what its output must quote. */
 const SERVERS = /** @type {const} */ ([

@@ -2,7 +2,11 @@
 import { join } from "node:path";
 import { expect, test, vi } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
-import { assertHolds, hunt } from "../../../library/test/index.ts";
+import { resultOfHunt } from "../../../hunt/describe-hunt.ts";
+import { huntDesign } from "../../../hunt/hunt-design.ts";
+import { runOnThisThread } from "../../../hunt/plan-runner.ts";
+import { assertHolds } from "../../../library/test/index.ts";
+import { checkedTopology } from "../../../loading/load-topology.ts";
 import { say } from "../../../messages/render.ts";
 import { serverDesign } from "../../../programs/server/index.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
@@ -49,9 +53,18 @@ test("neither the old build's cleanup counts, nor a file that the new build repl
   expect(builds).toEqual({ upgrades: 1, rollbacks: 1, upgradesWithCleanup: 0, rollbacksAfterCleanup: 0 });
 });
 
-test("a hunt that passes returns its upgrades, and assertHolds prints them", { tags: ["long"] }, async () => {
+test("a hunt returns its upgrades, and assertHolds prints them", { tags: ["long"] }, async () => {
   const design = designOf(replacing, replacing);
-  const { builds } = await hunt(design, { seed: 2, runs: 2 });
+  const checked = checkedTopology("store", design);
+  const limits = { search: { runs: 2, seconds: Infinity }, shrinking: { runs: 0 }, workers: 1, cases: folderWith({}) };
+  const hunted = await huntDesign({
+    design: checked,
+    word: "store",
+    seed: 2,
+    run: runOnThisThread(checked),
+    ...limits,
+  });
+  const { builds } = resultOfHunt(hunted);
   expect(builds).toEqual({ upgrades: 1, rollbacks: 1, upgradesWithCleanup: 1, rollbacksAfterCleanup: 1 });
   const info = vi.spyOn(console, "info").mockReturnValue();
   await assertHolds("rolling-upgrade", { design, firstSeed: 2, seeds: 1 });

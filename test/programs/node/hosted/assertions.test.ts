@@ -97,7 +97,7 @@ test("a hunt lists the assertions that it has not satisfied, and passes", async 
     saying("hunt-assertion-never-held", { type: "Sometimes", statement: "rare", place: "commit (store.go:51)" }),
   );
   expect(json).toMatchObject({
-    verdict: "nothing-found",
+    findings: [],
     tested: { assertions: expect.arrayContaining([expect.objectContaining({ id: "usual", held: 2 })]) as unknown },
     unmetAssertions: [
       { id: "Always", reason: "never-reached" },

@@ -1,0 +1,91 @@
+/** What a hunt owes before it may pass: its positive controls, the basic kinds of failures, and what an adapter asks for. */
+import { ENOUGH_PLANNED } from "../runs/results/agreement.ts";
+import type { LedgerRow } from "../runs/results/ledger.ts";
+import type { Counts } from "../runs/results/tally.ts";
+import { NOTHING_TESTED, total } from "../runs/results/tested.ts";
+import { topologies } from "../scenarios/catalogue.ts";
+import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";
+import type { DesignSurvey } from "../scenarios/survey/design-survey.ts";
+import { hasApplicationNodes, isReplicated } from "../scenarios/survey/node-roles.ts";
+import { modeOf } from "../topologies/definition/family.ts";
+import { countTolerated, toleratesKind, type FaultKind } from "../topologies/definition/fault-model.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
+import { withoutChanges } from "../topologies/definition/variant-name.ts";
+import { isJudged } from "./hunt-part.ts";
+import type { SearchedRun } from "./plan-runner.ts";
+import { RACE_WITH_DISK, type HuntSchedule } from "./schedule.ts";
+import type { Attempt, Search, SearchSummary } from "./search.ts";
+
+/** The failures that every store meets in production. */
+const BASIC_FAULTS: readonly FaultKind[] = ["kill", "power-loss"];
+const BASIC_FAULTS_OF_CLUSTER: readonly FaultKind[] = [...BASIC_FAULTS, "partition"];
+
+interface ScheduledHunt {
+  readonly design: Topology;
+  readonly survey: DesignSurvey;
+  readonly schedule: HuntSchedule;
+  readonly seed: number;
+}
+
+/** The project's own tests try the controls on the built-in designs. */
+export function needsControls({ id }: Topology): boolean {
+  return !topologies.has(modeOf(withoutChanges(id)));
+}
+
+/** Takes the rows of its controls out of a run, because the hunt owes them as a whole, and no single scenario does. */
+export function separateControls(run: SearchedRun): Pick<Attempt, "run" | "controls"> {
+  if (run.tested?.ledger === undefined) return { run };
+  const { ledger: controls, ...tested } = run.tested;
+  return { run: { ...run, tested }, controls };
+}
+
+export function listOwedFailures({ design, survey, schedule, seed }: ScheduledHunt, search: Search): LedgerRow[] {
+  const summary = search.summarize();
+  const items = schedule.planChecklist(seed)?.items.filter(({ isBasic }) => isBasic);
+  const ofItems = items?.map(({ id, kind }) => oweFailure(kind, isJudged(search.items.get(id))));
+  // The users of an application want its rules tested, and not its database.
+  if (ofItems !== undefined && hasApplicationNodes(survey)) return ofItems;
+  return [
+    ...(ofItems ?? listStall(schedule, summary)),
+    ...listBasicFaults(design, survey, summary.counts),
+    ...listDeclared(design, summary.counts),
+  ];
+}
+
+/** A model has no checklist, whose items would stall a sync. The stall has no effect on a model that uses no disk. */
+function listStall({ tried }: HuntSchedule, { counts, entries }: SearchSummary): LedgerRow[] {
+  if (!tried.some(({ name }) => name === RACE_WITH_DISK)) return [];
+  const hasRun = entries.some(({ scenario }) => scenario === RACE_WITH_DISK);
+  return [oweFailure("disk-stall", hasRun || hasFired("disk-stall", counts))];
+}
+
+function listBasicFaults({ faultModel }: Topology, survey: DesignSurvey, counts: Counts): LedgerRow[] {
+  return (isReplicated(survey) ? BASIC_FAULTS_OF_CLUSTER : BASIC_FAULTS)
+    .filter((name) => countTolerated(faultModel, name, survey.nodes) > 0)
+    .map((name) => oweFailure(name, hasFired(name, counts)))
+    .filter(({ name, done }) => done || !isAlwaysWithheld(name, counts));
+}
+
+function oweFailure(name: string, done: boolean): LedgerRow {
+  return { kind: "checklist", name, done };
+}
+
+function hasFired(kind: FaultKind, { faults }: Counts): boolean {
+  return faults.some((each) => each.class === kind && each.fired > 0);
+}
+
+/** A fault model may list a kind of fault, although its function `allows` refuses that fault in every state. */
+function isAlwaysWithheld(name: string, { tested = NOTHING_TESTED }: Counts): boolean {
+  const withheld = tested.missedFaults.filter((each) => each.class === name && each.reason === "withheld");
+  return total(withheld, ({ count }) => count) >= ENOUGH_PLANNED;
+}
+
+/** Lists what an adapter has asked for. No hunt injects a fault outside the fault model, or accepts a loss of data. */
+function listDeclared(design: Topology, { tested }: Counts): LedgerRow[] {
+  return (tested?.goals ?? []).flatMap(({ kind, name, count }): LedgerRow[] => {
+    if (kind === "declared-faults" && toleratesKind(design.faultModel, name as FaultKind))
+      return [{ kind: "declared-fault", name, done: count > 0 }];
+    const isOwedAction = kind === "actions" && listSafeActions(design).includes(name);
+    return isOwedAction ? [{ kind: "action", name, done: count > 0 }] : [];
+  });
+}

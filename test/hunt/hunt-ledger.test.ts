@@ -1,0 +1,100 @@
+// @module-tag slow
+import { expect, test } from "vitest";
+import { SECOND } from "../../host/time.ts";
+import { huntDesign, type HuntRequest } from "../../hunt/hunt-design.ts";
+import { printHunt } from "../../hunt/describe-hunt.ts";
+import { huntJson, huntReport } from "../../hunt/hunt-report.ts";
+import { runOnThisThread } from "../../hunt/plan-runner.ts";
+import { hunt } from "../../library/test/index.ts";
+import { checkedTopology } from "../../loading/load-topology.ts";
+import { mergeHunts } from "../../report/hunt/merge-hunts.ts";
+import { awaitsOtherShards } from "../../report/judge-suite.ts";
+import { findOpenRows, type LedgerRow } from "../../runs/results/ledger.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { textTerminal } from "../../terminal/terminal.ts";
+import { defineDesign, Mutex, onLocalDisks, openLog, tolerates } from "../../topologies/index.ts";
+import { folderWith } from "../programs/node/support/programs.ts";
+import { saying } from "../support/saying.ts";
+
+function createStore(sync: boolean, fields = {}) {
+  return defineDesign({
+    operations: ["read", "write", "delete"],
+    place: () => onLocalDisks(["node-1"]),
+    async serve(host) {
+      const log = await openLog(host);
+      const lock = new Mutex();
+      return ({ op, key, value = null }) =>
+        lock.run(async () => {
+          if (op === "read") return { ok: true, value: log.read(key) };
+          await log.append([{ key, value }], { sync });
+          return { ok: true };
+        });
+    },
+    ...fields,
+  });
+}
+
+function huntStore(given: ReturnType<typeof createStore>, runs: number, more: Partial<HuntRequest> = {}) {
+  const design = checkedTopology("store", given);
+  const limits = { search: { runs, seconds: Infinity }, shrinking: { runs: 0 }, workers: 1 };
+  const run = runOnThisThread(design);
+  return huntDesign({ design, word: "./store.mjs", seed: 1, cases: folderWith({}), run, ...limits, ...more });
+}
+
+const BOUNDED_LOSS = { promises: ["values-written", "linearizable", { property: "loss-bounded", bound: SECOND }] };
+
+test.each([
+  [1, {}, /[^;]*power-loss/],
+  [12, BOUNDED_LOSS, /disk-stall/],
+])("a hunt of %i runs does not pass a store that never syncs", async (runs, fields, name) => {
+  const hunting = hunt(createStore(false, fields), { runs, tries: 0, cases: folderWith({}) });
+  await expect(hunting).rejects.toThrow(saying("ledger-open-checklist", { name }));
+});
+
+test("a hunt owes no failure that its design does not tolerate", async () => {
+  const { ledger } = await huntStore(createStore(true, { faultModel: tolerates("kill") }), 1);
+  expect(ledger.filter(({ kind }) => kind === "checklist").map(({ name }) => name)).toEqual(["kill"]);
+});
+
+test("the failures of a resumed hunt add up to a pass", async () => {
+  const first = await huntStore(createStore(true), 1);
+  expect(first.verdict).toBe("undecided");
+  const second = await huntStore(createStore(true), 19, { earlier: first.state });
+  expect([second.verdict, findOpenRows(second.ledger)]).toEqual(["nothing-found", []]);
+});
+
+test("a pass has caught its controls, and is the same with any number of workers", async () => {
+  const [alone, together] = [
+    await huntStore(createStore(true), 20),
+    await huntStore(createStore(true), 20, { workers: 3 }),
+  ];
+  expect(alone).toMatchObject({ verdict: "nothing-found", findings: [] });
+  expect(alone.ledger).toContainEqual({ kind: "control", name: "lost-write", done: true });
+  expect(huntJson(together, "en")).toBe(huntJson(alone, "en"));
+  expect(alone.entries.flatMap(({ counts }) => counts.tested?.ledger ?? [])).toEqual([]);
+  const out = textTerminal();
+  printHunt(out, alone);
+  expect(out.text).toMatch(saying("control-lost-write"));
+});
+
+test("a hunt whose checks cannot see a loss is undecided, until another part has seen one", async () => {
+  const promises = ["values-written", { property: "loss-bounded", bound: 3600 * SECOND }];
+  const blind = await huntStore(createStore(false, { promises }), 20, { shard: { index: 1, of: 2 } });
+  expect(blind.verdict).toBe("undecided");
+  expect(findOpenRows(blind.ledger)).toContainEqual({ kind: "control", name: "lost-write", done: false });
+  const report = huntReport(blind, new Date());
+  expect(awaitsOtherShards(report)).toBe(true);
+  const merge = (ledger: LedgerRow[]) =>
+    mergeHunts([
+      { name: "first", report },
+      { name: "second", report: { ...report, shard: { index: 2, of: 2 }, ledger } },
+    ]).report.verdict;
+  expect(merge([])).toBe("undecided");
+  expect(merge(blind.ledger.map((row) => ({ ...row, done: true })))).toBe("as-expected");
+});
+
+test("a built-in design needs no controls", async () => {
+  const design = topologyNamed("single");
+  const { ledger } = await huntStore(createStore(true), 2, { design, run: runOnThisThread(design) });
+  expect(new Set(ledger.map(({ kind }) => kind))).toEqual(new Set(["checklist"]));
+});
