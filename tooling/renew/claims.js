@@ -22,7 +22,8 @@ async function runFirstSeeds() {
 
 /** @type {import("./step.js").Step} */
 export const claims = {
-  inputs: { sample: ["runs", "claims"], files: [] },
+  // Most plans of the sampled runs choose their own options of the engine, so only the measurements show another default.
+  inputs: { sample: ["runs", "measurements", "claims"], files: [] },
 
   async renew() {
     const { build, digests } = await runFirstSeeds();
