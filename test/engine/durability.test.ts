@@ -362,4 +362,13 @@ describe("durability", () => {
     expect(disk.count("sync", isLog)).toBe(2);
     await database.close();
   });
+
+  it("syncs for a write that waits behind writes that require no sync", async () => {
+    const disk = new MemoryDisk();
+    const database = await open(disk, { sync: false });
+    // The first write is logged alone, so the second leads the group that the third could join.
+    await Promise.all([false, false, true].map((sync, i) => database.put(bytes(`${i}`), bytes("x"), { sync })));
+    expect(disk.count("sync", (path) => path.endsWith(".log"))).toBe(1);
+    await database.close();
+  });
 });
