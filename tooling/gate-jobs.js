@@ -39,6 +39,7 @@ export const FIRST_TIER = [
     needs: ["chromium"],
     checksPlatform: true,
   },
+  { name: "stale-figures", commands: ["npm run renew -- --check --quick figures claims"] },
   { name: "crash", commands: ["node test/crash/run.js 1/4"] },
   { name: "wasi", commands: ["node test/wasi/run.js first-tier"], checksPlatform: true },
   { name: "linux", commands: ["node test/linux/run.js first-tier"], needs: ["cc"], checksPlatform: true },
@@ -151,7 +152,8 @@ export const SECOND_TIER = [
     // With this prefix, GitHub runs the job on Debian.
     name: "linux-rows",
     commands: ["npm run renew -- --check real-rows"],
-    inputs: [...REAL_PROGRAMS, "tooling/renew"],
+    // Like the pictures, this table is renewed only for a release.
+    inputs: ["docs/designs.md", "tooling/renew/real-rows.js", "tooling/renew/compare-real-rows.ts"],
     needs: ["cc", "compilers", "servers"],
   },
   {
@@ -211,12 +213,20 @@ export const SECOND_TIER = [
   {
     name: "page-full",
     commands: [
-      "npm run renew -- --check start reruns films pictures",
+      "npm run renew -- --check start reruns films",
       `npm run test:browser -- ${START}`,
       "node test/browser/labels.js",
     ],
-    inputs: [...PAGE, "hunt", "loading", "examples", "docs/results.md", "docs/pictures", "tooling/renew"],
+    inputs: [...PAGE, "hunt", "loading", "examples", "docs/results.md", "tooling/renew"],
     replaces: "page",
+    needs: ["chromium"],
+    waits: true,
+  },
+  {
+    name: "pictures",
+    commands: ["npm run renew -- --check pictures"],
+    // Pictures are renewed only for a release, so a change to the page may leave them behind.
+    inputs: ["docs/pictures", "tooling/renew/pictures.js", "tooling/renew/hunt-page.js"],
     needs: ["chromium"],
     waits: true,
   },

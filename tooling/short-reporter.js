@@ -13,8 +13,8 @@ const SLOWEST = 5;
 function withoutOmittedTests(tasks, filters) {
   return tasks.flatMap((task) => {
     const has = (/** @type {string} */ tag) => task.tags?.includes(tag) === true;
-    if (task.type === "test")
-      return filters.every((filter) => (filter.startsWith("!") ? !has(filter.slice(1)) : has(filter))) ? [task] : [];
+    const passes = (/** @type {string} */ filter) => (filter.startsWith("!") ? !has(filter.slice(1)) : has(filter));
+    if (task.type === "test") return task.mode === "skip" && !filters.every(passes) ? [] : [task];
     const kept = withoutOmittedTests(task.tasks, filters);
     // A file that cannot be loaded has no tests either, but it must be counted.
     return kept.length === 0 && task.result?.state !== "fail" ? [] : [{ ...task, tasks: kept }];
