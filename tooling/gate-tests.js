@@ -7,7 +7,7 @@ const GROUPS = {
   bugs: /^test\/(scenarios\/bugs\/|runs\/crash\/engine\/bugs\.|topologies\/raft\/core\/planted\.)/,
   // These tests guard against false passes, leaked secrets and changed stories.
   guards:
-    /false-pass|secrets|transcripts|^test\/(runs\/controls\/|programs\/(crash\/escapes|node\/(faults|simulate))\.)/,
+    /false-pass|ledger|case-folder|secrets|transcripts|^test\/(runs\/controls\/|programs\/(crash\/escapes|node\/(faults|simulate))\.)/,
   core: /^test\/(engine|sim|topologies|checkers|runs|scenarios)\//,
   evaluation: /^test\/evaluation\//,
   stories: /^test\/(messages|explain|report|report-ui)\//,
