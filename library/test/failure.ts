@@ -80,7 +80,7 @@ export function runNamed(design: Topology, within: string): ReturnType<typeof ru
 }
 
 /** Names a run by its scenario, its design and its seed. */
-function headOf({ scenario, topology, seed }: Plan): string {
+export function headOf({ scenario, topology, seed }: Plan): string {
   return `${scenario} on ${topology}, seed ${seed}`;
 }
 

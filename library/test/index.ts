@@ -2,6 +2,7 @@
 import * as fc from "fast-check";
 import { similarNames } from "../../host/similar-names.ts";
 import { checkKeys, type KnownKeys } from "../../host/check-keys.ts";
+import { nameIfStopped } from "../../host/nodejs/name-if-stopped.ts";
 import { requireAwait } from "../../host/nodejs/require-await.ts";
 import { dataResult, type DataResult } from "../../explain/data-result.ts";
 import { describeUpgrades } from "../../explain/describe-upgrades.ts";
@@ -22,7 +23,7 @@ import type { Design } from "../../topologies/definition/design.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { planProblemText } from "../../loading/plan-problem.ts";
 import { problemText } from "../../explain/describe-problem.ts";
-import { describeBriefly, describeFailure, type FailureOptions } from "./failure.ts";
+import { describeBriefly, describeFailure, headOf, type FailureOptions } from "./failure.ts";
 import { testCases, type CaseResult } from "./cases.ts";
 import { DEFAULT_VARIANTS } from "../../runs/plans/variants.ts";
 import { KnownPlans, originOf, type PlanOrigin } from "./known-plans.ts";
@@ -298,7 +299,8 @@ async function judgePlan(plan: Plan, options: PlanOptions): Promise<PlanResult> 
   const design = await designNamed(id).catch(withHints);
   const origin = originOf(plan);
   const checked = { ...(origin === undefined ? checkedPlan(plan) : plan), topology: id };
-  const report = await runQuickly(design, checked, { ledger: origin ? undefined : openLedgerOfPlan(checked, design) });
+  const ledger = origin ? undefined : openLedgerOfPlan(checked, design);
+  const report = await nameIfStopped(headOf(checked), () => runQuickly(design, checked, { ledger }));
   if (origin !== undefined && (report.verdict === "violated" || report.verdict === "failed")) {
     // A story costs several runs, so build it only for plans that fast-check is likely to report: the minimal plan, and
     // the first failing plan, in case shrinking is off.

@@ -1,3 +1,4 @@
+import { nameIfStopped } from "../../host/nodejs/name-if-stopped.ts";
 import { runQuickly } from "../../hunt/plan-runner.ts";
 import { openLedger } from "../../loading/open-ledger.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
@@ -12,6 +13,7 @@ import type { RunReport } from "../../runs/run.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
+import { headOf } from "./failure.ts";
 
 /** Returns the rows with which a test begins. A built-in scenario keeps no ledger on a built-in design. */
 export function openTestLedger(
@@ -45,7 +47,9 @@ export class SeedTest {
 
   async run(seed: number): Promise<{ readonly plan: Plan; readonly report: RunReport }> {
     const plan = drawPlan(this.scenario, this.id, seed);
-    const report = await runQuickly(this.design, plan, { ledger: continueLedger(this.owed, this.tested?.ledger) });
+    const ledger = continueLedger(this.owed, this.tested?.ledger);
+    const name = `${headOf(plan)}; the option firstSeed: ${seed} repeats it`;
+    const report = await nameIfStopped(name, () => runQuickly(this.design, plan, { ledger }));
     this.tally.add({ ...report, seed, faults: activationsOf(report.faults) });
     this.data.add(seed, report.fingerprint, report.data);
     return { plan, report };

@@ -49,15 +49,19 @@ export async function tryControls(run: ControlledRun): Promise<LedgerRow[]> {
 }
 
 async function tryLostWrite({ evidence, ledger, repeat }: ControlledRun): Promise<LedgerRow[]> {
-  // A promise that excepts the unreplicated tail lets a new primary begin without any data, so no rollback breaks it.
-  const isPromised = listBinding(OF_DURABILITY, evidence).some((each) => !("except" in each && each.except));
+  const isPromised = listBinding(OF_DATA, evidence).some(forbidsRollback);
   const crashes = (evidence.strikes ?? []).filter(({ kind }) => definitionOf(kind).crash === true);
   if (!isPromised || crashes.length === 0 || isCaught(ledger, "lost-write")) return [];
-  const at = Math.max(...crashes.map(({ from }) => from));
-  const hasData = listChanges(evidence.operations).some(({ completed }) => completed < at);
-  const findings = hasData ? (await repeat(at)).findings : [];
+  const { findings } = await repeat(Math.max(...crashes.map(({ from }) => from)));
   const done = findings.some(({ promise }) => OF_DATA.some((each) => each === promise));
   return [rowOf("lost-write", done)];
+}
+
+/** A promise that excepts the unreplicated tail, or holds only between failovers, lets a new primary begin without data. */
+function forbidsRollback(promise: ModePromise): boolean {
+  if (promise.property === "durable") return promise.except === undefined;
+  if (promise.property === "linearizable") return promise.between === undefined;
+  return OF_DURABILITY.includes(promise.property);
 }
 
 /** Final reads see only the last change of each register, so they alone would miss a store that drops some changes. */

@@ -42,6 +42,15 @@ const [broken, killing] = [file("broken.mjs", designWith("")), moduleOf("kills.m
 const missing = moduleOf("missing.mjs", kills({ on: "coordinator" }));
 const LOSS = pattern`${saying("data-harm-forbidden")}|"violated"`;
 const NO_KILL = saying("gap-fault-no-role", { class: "kill", lacks: "coordinator" });
+/** This design forgets its data at a kill too, but only a write before the kill can show that. */
+const forgetful = file(
+  "forgetful.mjs",
+  designWith("serve: (host) => base.serve(Object.create(host, { incarnation: { value: 1 } }))"),
+);
+const TOO_EARLY = kills({ at: 200 });
+const early = `${moduleOf("early.mjs", TOO_EARLY)} --design ${forgetful}`;
+const MILLISECONDS = "a time in milliseconds";
+const BLIND = saying("control-missed-lost-write");
 const suggesting = (name: string): RegExp => saying("error-did-you-mean", { names: `'${name}'` });
 const ONE = "--seeds 1 --workers 1";
 const SMALL = { seeds: 1, tries: 0, cases: at("unread") };
@@ -181,6 +190,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       saying("scenario-promise"),
     ],
     ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), NO_KILL],
+    [MILLISECONDS, command(`run ${early} ${ONE}`), BLIND],
   ],
   start: [
     [
@@ -204,6 +214,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ["a misspelt option", command(replay.replace("--design", "--dsign")), suggesting("--design")],
     ["another spelling of the path", command(replay.replace(broken, relative(".", broken))), LOSS],
     ["a fault that cannot strike", command(replay.replace(killing, missing)), NO_KILL],
+    [MILLISECONDS, command(`replay ${early} --seed 1`), BLIND],
     [
       "a fault beyond the fault model",
       command(
@@ -224,6 +235,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       command(...shards(run.replace(killing, missing), "c"), `merge ${at("c1")} ${at("c2")}`),
       NO_KILL,
     ],
+    [MILLISECONDS, command(...shards(`run ${early}`, "early"), `merge ${at("early1")} ${at("early2")}`), BLIND],
   ],
   diff: [
     [
@@ -344,6 +356,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       () => testing.assertHolds(kills({ on: "coordinator" }), { design, ...SMALL }),
       NO_KILL,
     ],
+    [MILLISECONDS, () => testing.assertHolds(TOO_EARLY, { design: forgetful, ...SMALL }), BLIND],
   ],
   runPlan: [
     [AS_INTENDED, async () => demand(await testing.runPlan(planOf(kills())), "holds"), LOSS],
@@ -371,6 +384,11 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       async () => demand(await testing.runPlan({ ...planOf(kills({ on: "coordinator" })) }), "holds"),
       NO_KILL,
     ],
+    [
+      MILLISECONDS,
+      async () => demand(await testing.runPlan({ ...planOf(TOO_EARLY) }, { design: forgetful }), "holds"),
+      BLIND,
+    ],
   ],
   planArbitrary: [
     [AS_INTENDED, () => property(testing.planArbitrary(kills(), design, { cases: SMALL.cases })), LOSS],
@@ -385,6 +403,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       () => property(testing.planArbitrary(kills({ on: "coordinator" }), design)),
       /Property failed/,
     ],
+    [MILLISECONDS, () => property(testing.planArbitrary(TOO_EARLY, forgetful)), /Property failed/],
   ],
   judge: [
     [
@@ -525,7 +544,7 @@ const OTHER_COMMANDS = [
 /** Functions that read or draw what others judge. */
 const OTHER_FUNCTIONS = [
   ..."HistoryReader parseHistory operationsOf".split(" "),
-  ..."drawFaults traceScenario parseOperationTrace traceClients keyChooser reader writer".split(" "),
+  ..."drawFaults traceScenario parseOperationTrace traceClients keyChooser reader writer canaryClient".split(" "),
   ..."bank compareAndSet counter listAppend register scan set ycsb".split(" ").map((name) => `${name}Clients`),
 ];
 

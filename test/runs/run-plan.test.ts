@@ -116,11 +116,13 @@ describe("a fault beyond the model that is reported and destroys nothing", () =>
     expect([verdict, report.faults[0]?.beyond]).toEqual([expected, true]);
   });
 
-  test("excuses refusals", async () => {
+  test.each([
+    ["excuses the refusals that follow it", 0, []],
+    ["excuses no earlier refusal", 30, ["read-refused"]],
+  ])("%s", async (_, at, kinds) => {
     const refusing: Script = (operation, node) => (operation.op === "read" ? refused : registers(operation, node));
-    expect(await judged(refusing, { unbounded: true, faults: [reset], limit: 3 * SECOND })).toMatchObject({
-      kinds: [],
-    });
+    const faults = [planned({ kind: "connection-reset" }, { at, lasts: 10 })];
+    expect(await judged(refusing, { unbounded: true, faults, limit: 3 * SECOND })).toMatchObject({ kinds });
   });
 
   test("strikes again when the run is repeated without the other faults", async () => {

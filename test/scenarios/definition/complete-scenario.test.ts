@@ -45,10 +45,11 @@ test("the seed decides whether the wall clock jumps after a suspend, unless the 
   expect(drawn({ wallClock: "stops" })).not.toContainEqual(jumps);
 });
 
-test("a complete scenario stays as it is", () => {
+test("a plan that states all other fields still gets an operator and final reads, and keeps the rest", () => {
   for (const seed of SEEDS) {
-    const again = completeScenario(compactionRace);
-    expect(drawPlan(again, "single", seed)).toEqual(drawPlan(compactionRace, "single", seed));
+    const { healing, onCall, ...rest } = drawPlan(completeScenario(compactionRace), "single", seed);
+    expect(rest).toEqual(drawPlan(compactionRace, "single", seed));
+    expect({ healing, onCall }).toMatchObject({ healing: { awaitsFaults: true }, onCall: {} });
   }
 });
 
