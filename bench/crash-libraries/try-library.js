@@ -24,7 +24,8 @@ for (const { before = "nothing", ...program } of programs) {
   /** @type {Record<string, { failure?: string }>} */
   const answers = {};
   for (const [question, options] of Object.entries(questions)) {
-    answers[question] = await crashTest({ ...program, ...options }).then(
+    // The table is about losses, so work that the test cannot see must not count as one.
+    answers[question] = await crashTest({ ...program, ...options, accept: ["leftover-work", "escapes"] }).then(
       () => ({}),
       (error) => {
         if (error instanceof CrashTestError) return { failure: error.message };

@@ -189,7 +189,7 @@ export class History {
     const [first] = this.faults.struck;
     if (first === undefined) return;
     const done = operations.some((each) => isEvidence(model, each) && isAnswered(each) && each.completed > first.time);
-    const missing = "in no seed was anything read after a fault. Record a read before sim.check().";
+    const missing = "in no seed was anything read after a fault. Before sim.check(), read until that succeeds.";
     this.readRows.push({ kind: "final-read", name: "after-fault", done, missing });
   }
 
