@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 
 const ROOT = join(import.meta.dirname, "..");
 
@@ -10,4 +11,13 @@ test.each([".github", "deploy", "cli/project/templates"])("no workflow in %s let
     .map((file) => readFileSync(join(ROOT, folder, file), "utf8"));
   const calls = workflows.flatMap((text) => text.replaceAll(/#.*/g, "").match(/\bnpx \S+/g) ?? []);
   expect(new Set(calls)).toEqual(new Set(["npx --no-install"]));
+});
+
+test("the report is published only if the repository asks for that", () => {
+  const { merge, publish } = parse(readFileSync(join(ROOT, "deploy/github/faultline.yml"), "utf8")).jobs;
+  const upload = merge.steps.find((step: { id?: string }) => step.id === "page");
+  const listConditions = (expression: string) => expression.replaceAll(/^\$\{\{ | \}\}$/g, "").split(/\s&&\s/);
+  expect(listConditions(merge.env.PUBLISHES)).toContain("vars.FAULTLINE_PUBLISH == 'true'");
+  expect(listConditions(upload.if)).toContain("env.PUBLISHES == 'true'");
+  expect(listConditions(publish.if)).toContain("needs.merge.outputs.page == 'success'");
 });
