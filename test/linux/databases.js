@@ -41,10 +41,15 @@ export function checkPlugins(project) {
   });
   const lines = project.listLines(design).join(", ");
   check("a program loads the plugin beside it, and no other", lines === "/opt/store/server, 42, missing", lines);
-  const server = project.compile("plugin-user", `cc programs/plugin-user.c -Wl,-rpath,${project.folder}`);
-  const args = ["libanswer.so", unnamed, join(project.folder, "installed/plugin")];
+
+  const places = ["libanswer.so", "below/x.so", "conda/lib/modules/x.so", "conda/x.so", "conda/lib/../x.so"];
+  for (const folder of ["below", "conda/lib/modules"]) mkdirSync(join(project.folder, folder), { recursive: true });
+  for (const place of places.slice(1)) cpSync(unnamed, join(project.folder, place));
+  const server = project.compile("plugin-user", `cc programs/plugin-user.c -Wl,-rpath,'$ORIGIN:$ORIGIN/conda/lib'`);
+  const args = ["libanswer.so", ...places.map((place) => `${project.folder}/${place}`)];
   const loaded = project.listLines(project.design(server, { args })).slice(1).join(", ");
-  check("without host folders, it loads any .so file by its name or path", loaded === "42, 42, missing", loaded);
+  const expected = "42, 42, missing, 42, missing, missing";
+  check("without host folders, it loads only the libraries of its search path", loaded === expected, loaded);
 }
 
 /** @param {Project} project */

@@ -3,6 +3,7 @@
 import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
+import { isWithin } from "../../files/resolve-path.ts";
 import type { LinkedProgram } from "../linux-program.ts";
 import { readImage, type Image } from "./image.ts";
 
@@ -15,6 +16,8 @@ const USUAL_FOLDERS = [
   "/lib",
   "/usr/lib",
 ];
+/** An installation keeps its plugins below a folder with such a name. Any other may be a project or a home folder. */
+const OF_INSTALLATION = /^lib(64)?$/;
 /** glibc opens this library by itself, for pthread_exit, pthread_cancel and backtrace. */
 const UNWINDER = "libgcc_s.so.1";
 
@@ -82,6 +85,14 @@ export function findLibrary(name: string, folders: readonly string[]): Image | u
 /** Lists the paths that {@link findLibrary} tries. */
 export function listLibraryPaths(name: string, folders: readonly string[]): string[] {
   return name.includes("/") ? [resolve(name)] : folders.map((folder) => join(folder, name));
+}
+
+/** Says whether a file lies in a folder in which the dynamic loader searches, or among the plugins below one. */
+export function isInLibraryFolder(path: string, folders: readonly string[]): boolean {
+  const parent = dirname(resolve(path));
+  return folders
+    .map((folder) => resolve(folder))
+    .some((folder) => (OF_INSTALLATION.test(basename(folder)) ? isWithin(parent, folder) : parent === folder));
 }
 
 function requireLibrary(name: string, folders: readonly string[], user: Image): Image {

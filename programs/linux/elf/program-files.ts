@@ -8,7 +8,7 @@ import type { RealFile } from "../../files/real-file.ts";
 import { isWithin } from "../../files/resolve-path.ts";
 import type { LinkedProgram, ProgramFiles } from "../linux-program.ts";
 import { readImage, type Image } from "./image.ts";
-import { findLibrary, linkPlugins, listLibraryPaths } from "./libraries.ts";
+import { findLibrary, isInLibraryFolder, linkPlugins, listLibraryPaths } from "./libraries.ts";
 
 /** Where the program finds itself and its libraries. Their real folders would make a run depend on the machine. */
 export const OWN_FOLDER = "/faultline";
@@ -73,6 +73,7 @@ function createLibrarySearch(
     const name = posix.dirname(path) === LIBRARY_FOLDER ? posix.basename(path) : path;
     // With musl, every call seems to come from the dynamic loader, so the path must look like that of a library too.
     if (!LIBRARY_NAME.test(name) || isWithin(name, OWN_FOLDER)) return undefined;
+    if (name.includes("/") && !isInLibraryFolder(name, libraryFolders)) return undefined;
     furtherInputs.add(...listLibraryPaths(name, libraryFolders));
     if (!searched.has(name)) searched.set(name, findLibrary(name, libraryFolders));
     const image = searched.get(name);
