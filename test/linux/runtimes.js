@@ -124,6 +124,19 @@ export function checkPython(project) {
   forking.checkSafe("a subclass of ConnectionResetError may end a forked process");
   forking.edit("store.py", "http.client.RemoteDisconnected", "KeyError");
   forking.checkFinding("another exception may not", /KeyError/, /fail \(store.py:\d+\)/);
+
+  const outlived = new Server(project, "python-server", "python-outlived");
+  outlived.write({
+    "main.py": `import signal, store, sys, threading, traceback
+signal.signal = lambda *_: None
+threading.Thread(target=store.main, args=sys.argv[1:]).start()
+try: {}[1]
+except KeyError: traceback.print_exc()`,
+  });
+  outlived.edit("design.mjs", /store\.py"/, 'main.py"');
+  outlived.checkSafe("the main thread may print an exception that it has caught, and end");
+  outlived.edit("main.py", "except KeyError", "except OSError");
+  outlived.checkFinding("an uncaught one counts although another thread goes on", HANDLER_PANIC, /KeyError/);
 }
 
 /** @param {Project} project */
@@ -196,6 +209,16 @@ export function checkJava(project) {
   threaded.edit("Store.java", "appended++;", "if (++appended == 9) throw new IllegalStateException();");
   threaded.build("javac Store.java");
   threaded.checkFinding("so is one that ends a thread", HANDLER_PANIC, /Store.commit \(Store.java:\d+\)/);
+
+  const outlived = new Server(project, "java-server", "java-outlived");
+  const handOver = `public static void main(String[] args) {
+    Executors.newSingleThreadExecutor().submit(() -> { run(args); return null; });
+    throw new IllegalStateException();
+  }
+  static void run(`;
+  outlived.edit("Store.java", "public static void main(", handOver);
+  outlived.build("javac -d classes Store.java && jar cfe store.jar Store -C classes .");
+  outlived.checkFinding("and one in main while a thread goes on", HANDLER_PANIC, /Store.main \(Store.java:\d+\)/);
 }
 
 /** @param {Project} project */

@@ -78,6 +78,7 @@ export class Panics {
    */
   reportSurvived(): boolean {
     const { pending, exits, exceptions, kernel } = this;
+    exceptions.noteIdle();
     if (pending.size === 0 && exits.length === 0 && !exceptions.hasPending) return false;
     if (kernel.processes.threads.some(({ wait }) => wait?.isInterruptible === false)) return false;
     for (const [process, { stack, text, isUnwinding = false }] of pending) {

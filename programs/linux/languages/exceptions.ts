@@ -25,6 +25,8 @@ const PYTHON_LIBRARY = /^(<frozen |\/faultline\/python\/)/;
 const PYTHON_DISCONNECT = ["BrokenPipeError", "ConnectionResetError", "ConnectionAbortedError"];
 /** These are how a signal or its handler asks a program to end. */
 const PYTHON_STOP = ["KeyboardInterrupt", "SystemExit"];
+/** The interpreter's function behind the default `sys.excepthook`. It is exported, so a stripped executable has its name too. */
+const PYTHON_REPORTER = /^_?PyErr_Display/;
 
 const JAVA_THREAD = /^Exception in thread ".*?" /m;
 const JAVA_FRAME = /^\tat (?:\S*\/)?([^\s/(]+)\((.*)\)/gm;
@@ -48,6 +50,11 @@ export function readPythonException(printed: string, classes: PythonClasses): Un
   return { error, frames: keepInnermost(frames), ends: findCatcher(stack)?.[1], isDisconnect };
 }
 
+/** The top level of a program may print the same text for an exception that it has caught, so only the stack can tell. */
+export function reportsEndOfPythonMain(written: string, listCallers: () => string[]): boolean {
+  return written.includes("Traceback (most recent") && listCallers().some((name) => PYTHON_REPORTER.test(name));
+}
+
 function findCatcher(stack: string): (typeof PYTHON_CATCHERS)[number] | undefined {
   return PYTHON_CATCHERS.find(([firstFrame]) => firstFrame.test(stack));
 }
@@ -67,4 +74,8 @@ export function readJavaException(printed: string): UncaughtException | undefine
     }),
   );
   return { error, frames: keepInnermost(frames), ends: "thread", isDisconnect: false };
+}
+
+export function reportsEndOfJavaMain(written: string): boolean {
+  return written.startsWith('Exception in thread "main" ');
 }

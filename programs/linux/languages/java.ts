@@ -10,7 +10,7 @@ import { OWN_FOLDER } from "../elf/program-files.ts";
 import { addClassArchive } from "./class-archive.ts";
 import { expandEntry, showEntry } from "./class-path.ts";
 import { CodeLayout } from "./code-layout.ts";
-import { readJavaException } from "./exceptions.ts";
+import { readJavaException, reportsEndOfJavaMain } from "./exceptions.ts";
 import type { CommandLine, InterpretedProgram, Language, ProgramUse } from "./language.ts";
 
 const HOME = `${OWN_FOLDER}/java`;
@@ -42,6 +42,7 @@ export const JAVA: Language = {
   // No compiler thread can run while another thread computes, so deriving a key at a start takes many seconds.
   maxBusySeconds: 60,
   readException: readJavaException,
+  reportsEndOfMain: reportsEndOfJavaMain,
 };
 
 /** @throws MessageError if there is none */

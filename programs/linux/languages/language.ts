@@ -19,6 +19,13 @@ export interface Language {
   readonly maxBusySeconds?: number;
   /** Reads the report of an uncaught exception with which a thread's output ends. */
   readonly readException?: (printed: string) => UncaughtException | undefined;
+  /**
+   * Says whether one write to standard error begins the report of an exception that has ended the main thread. The runtime
+   * keeps that thread, and lets it wait for the others.
+   *
+   * @param listCallers returns the names of the native functions on the thread's stack
+   */
+  readonly reportsEndOfMain?: (written: string, listCallers: () => string[]) => boolean;
 }
 
 export interface UncaughtException extends Omit<HandlerPanic, "part"> {

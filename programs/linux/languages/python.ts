@@ -7,7 +7,7 @@ import { MessageError, text } from "../../../terminal/usage-error.ts";
 import type { HostFolder } from "../../files/host-folders.ts";
 import { OWN_FOLDER } from "../elf/program-files.ts";
 import { CodeLayout } from "./code-layout.ts";
-import { readPythonException } from "./exceptions.ts";
+import { readPythonException, reportsEndOfPythonMain } from "./exceptions.ts";
 import type { CommandLine, InterpretedProgram, ProgramUse } from "./language.ts";
 import { BYTECODE_FOLDER, compileBytecode } from "./python-bytecode.ts";
 import { PythonClasses } from "./python-classes.ts";
@@ -90,7 +90,12 @@ export function loadPython(command: string, first: readonly string[], use: Progr
     ...new Set([...sources, ...modules.flatMap((module) => module.sources), ...listStandardSources(python)]),
   ]);
   return {
-    language: { adapt, hidesLocks: true, readException: (printed) => readPythonException(printed, classes) },
+    language: {
+      adapt,
+      hidesLocks: true,
+      readException: (printed) => readPythonException(printed, classes),
+      reportsEndOfMain: reportsEndOfPythonMain,
+    },
     executable: python.executable,
     installation: [...showInterpreter(python, library), ...showSites(python, sites, modules)],
     code: [...layout.folders, ...bytecode],

@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import type { AnyImage } from "../elf/image.ts";
 import type { LinuxProgram } from "../linux-program.ts";
-import { readPythonException } from "./exceptions.ts";
+import { readPythonException, reportsEndOfPythonMain } from "./exceptions.ts";
 import { recogniseGo } from "./go.ts";
 import { isPythonName } from "./interpreters.ts";
 import { JAVA } from "./java.ts";
@@ -16,6 +16,7 @@ const PYTHON: Language = {
   adapt: ({ args, env }) => ({ args, env: { PYTHONUNBUFFERED: "1", ...env } }),
   hidesLocks: true,
   readException: (printed) => readPythonException(printed, NO_CLASSES),
+  reportsEndOfMain: reportsEndOfPythonMain,
 };
 /**
  * Only one thread runs at a time, so further schedulers and their busy waiting would only make system calls. So would a

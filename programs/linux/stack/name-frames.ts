@@ -35,6 +35,18 @@ export function nameFrames(process: Process, stack: readonly number[]): string[]
   return keepOwnFrames(places.flatMap(({ image, offset }) => known.get(keyOf(image, offset)) ?? []));
 }
 
+/** Returns the symbols of those addresses that have one. Unlike the names for people, they depend only on the program's files. */
+export function listSymbols(process: Process, stack: readonly number[]): string[] {
+  return stack.flatMap((address) => {
+    const loaded = process.addressSpace.loader.findLoaded(address);
+    return (loaded && findSymbol(loaded.image, address - loaded.bias)) ?? [];
+  });
+}
+
+function findSymbol(image: AnyImage, offset: number): string | undefined {
+  return listFunctions(image).find(({ address, size }) => offset >= address && offset < address + size)?.name;
+}
+
 function keyOf({ path, file }: AnyImage, offset: number): string {
   return `${path} ${file.version} ${offset}`;
 }
@@ -43,12 +55,12 @@ function lookUp(image: AnyImage, offsets: readonly number[]): void {
   const hex = offsets.map((offset) => `0x${offset.toString(16)}`);
   const answers = image.file instanceof RealFile ? askAddr2line(image.path, hex) : [];
   for (const [index, offset] of offsets.entries()) {
-    const symbol = listFunctions(image).find(({ address, size }) => offset >= address && offset < address + size);
+    const symbol = findSymbol(image, offset);
     // In a stripped file, addr2line would name whichever exported function comes before the address.
     const frames =
       symbol === undefined
         ? [`${basename(image.path)}+${hex[index]}`]
-        : readAnswer(answers[index] ?? `${symbol.name}\n??:0\n`);
+        : readAnswer(answers[index] ?? `${symbol}\n??:0\n`);
     known.set(keyOf(image, offset), frames);
   }
 }

@@ -4,6 +4,7 @@ import { SIGNAL } from "../../../../programs/linux/abi/signals.ts";
 import {
   readJavaException,
   readPythonException as readWithClasses,
+  reportsEndOfJavaMain,
 } from "../../../../programs/linux/languages/exceptions.ts";
 import type { Language } from "../../../../programs/linux/languages/language.ts";
 import { PythonClasses } from "../../../../programs/linux/languages/python-classes.ts";
@@ -136,7 +137,7 @@ async function runAs(
 ) {
   const world = new LinuxWorld();
   const survived: HandlerPanic[] = [];
-  const language: Language = { adapt: (given) => given, readException };
+  const language: Language = { adapt: (given) => given, readException, reportsEndOfMain: reportsEndOfJavaMain };
   const { endings, machine } = world.addNode([script], {
     language,
     listener: { recovered: (panic) => void survived.push(panic) },
@@ -161,6 +162,26 @@ test("if the program ends with that thread, the exception is only the cause of i
   });
   expect(result).toMatchObject({ survived: [], endings: [{ status: 1, ...JAVA_EXCEPTION }] });
 });
+
+test.each([
+  ["main", 3, [JAVA_EXCEPTION]],
+  ["main", 0.5, []],
+  ["worker", 3, []],
+])(
+  "if the thread %s reports an exception, and waits %f s for another, %j is survived",
+  async (name, seconds, expected) => {
+    const printed = JAVA_REPORT.replace("worker", name);
+    const { survived } = await runAs(readJavaException, function* (main) {
+      const other = yield* main.startThread(function* (thread) {
+        for (let step = 0; step < 2; step++) yield* thread.sleep((seconds * SECOND) / 2);
+      });
+      yield* main.call("write", 2, printed, printed.length);
+      yield* other.join();
+      yield* main.call("exit_group", 1);
+    });
+    expect(survived).toMatchObject(expected);
+  },
+);
 
 test("a thread that prints such a report and goes on has not failed", async () => {
   const result = await runAs(readJavaException, function* (main) {
