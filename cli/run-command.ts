@@ -9,6 +9,7 @@ import type { Command, CommandContext } from "./shell/command.ts";
 import { ExitCode } from "./shell/exit-code.ts";
 import { printHelp } from "./print-help.ts";
 import { suggestReporterFile } from "./reporters/suggest-file.ts";
+import { guardCommandsIn } from "./shell/guard-commands.ts";
 import { takeLanguage } from "./shell/language.ts";
 import { listOutputs } from "./shell/list-outputs.ts";
 import { CLEAR_LINE, labelled, withLanguage, printWrapped } from "../terminal/terminal.ts";
@@ -24,8 +25,8 @@ export async function runCommand(words: readonly string[], context: Omit<Command
     const { language: namedLanguage, words: own } = takeLanguage(words);
     const language = namedLanguage ?? err.language;
     const [name, ...rest] = own;
-    const out = withLanguage(context.out, language);
-    err = withLanguage(err, language);
+    const out = withLanguage(guardCommandsIn(".", context.out), language);
+    err = withLanguage(guardCommandsIn(".", err), language);
     warnings.printWith((warning) => {
       const { id, params } = describeWarning(warning);
       // A line of progress may be showing.

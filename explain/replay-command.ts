@@ -1,15 +1,24 @@
 /** Builds the commands that pages and outputs offer. */
 
-const PROGRAM = "npx faultline";
+const SHORT = "npx faultline";
+/** The package of our name on npm is a stranger's. Without this option, npx runs it wherever Faultline is not installed. */
+const GUARDED = "npx --no-install faultline";
+
+/** Changes the commands in a text so that they fail if Faultline is not installed. */
+export function withoutDownload(text: string): string {
+  return text.replaceAll(SHORT, GUARDED);
+}
 
 /** Returns a command of Faultline, with each word quoted as a shell needs it. */
 export function formatCommand(...words: readonly string[]): string {
-  return [PROGRAM, ...words.map(shellWord)].join(" ");
+  // A page cannot know where its commands are pasted. The command line calls withoutDownload where that is needed.
+  const program = "document" in globalThis ? GUARDED : SHORT;
+  return [program, ...words.map(shellWord)].join(" ");
 }
 
 /** Whether a line of advice is a command, and not a path or a line of code. */
 export function isCommand(line: string): boolean {
-  return line.startsWith(`${PROGRAM} `);
+  return withoutDownload(line).startsWith(`${GUARDED} `);
 }
 
 /**

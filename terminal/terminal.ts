@@ -234,11 +234,11 @@ export function fit(text: string, width: number): string {
 }
 
 /**
- * Matches where a line may break: after a space, unless it stands between a number and its unit, or after a Chinese
- * character unless closing punctuation follows.
+ * Matches where a line may break: after a space, unless it stands between a number and its unit or between npx and its
+ * program, or after a Chinese character unless closing punctuation follows.
  */
 const BREAKS =
-  /(?<= )(?<!\d (?=(?:%|[nµm]?s|min|h)(?![\p{L}\d])))|(?<=[\u3000-\u9fff\uff00-\uffef])(?<![（《])(?![，。；：、！？）》”…])/u;
+  /(?<= )(?<!npx )(?<!\d (?=(?:%|[nµm]?s|min|h)(?![\p{L}\d])))|(?<=[\u3000-\u9fff\uff00-\uffef])(?<![（《])(?![，。；：、！？）》”…])/u;
 
 /**
  * Breaks a text into lines of at most `width` columns and indents all but the first. A word that is too long for a

@@ -25,6 +25,7 @@ import { NPM, PNPM } from "../project/package-managers.ts";
 import { projectOf, type Project } from "../project/project-of.ts";
 import { oneOf } from "../../terminal/arguments.ts";
 import { defineCommand } from "../shell/command.ts";
+import { guardCommandsIn } from "../shell/guard-commands.ts";
 import { ExitCode } from "../shell/exit-code.ts";
 import { printRows } from "../shell/rows.ts";
 import { wrap, type Terminal } from "../../terminal/terminal.ts";
@@ -98,7 +99,7 @@ export const init = defineCommand({
     );
     if (program?.server !== undefined && findInstalled(server) === undefined)
       out.write(`\n${wordsOf(explainMissing(program.server, server), out.language)}\n`);
-    printNextSteps(out, project, design, program, hasOwnServer);
+    printNextSteps(guardCommandsIn(project.home, out), project, design, program, hasOwnServer);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });

@@ -1,6 +1,7 @@
 import { appendFileSync } from "node:fs";
 import { claimStatement, describeObservation } from "../../report/describe-claim.ts";
 import { limitText, type Limit } from "../../explain/describe-limits.ts";
+import { withoutDownload } from "../../explain/replay-command.ts";
 import { testedText } from "../../explain/describe-tested.ts";
 import { formatMomentCode } from "../../explain/timeline/moment-code.ts";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
@@ -109,7 +110,7 @@ export class GitHubReporter implements Reporter {
     const levels = (["error", "warning"] as const).map((level) => all.filter((each) => each.level === level));
     const shown = levels.flatMap((annotations) => annotations.slice(0, MAX_OF_A_LEVEL));
     for (const { level, title, message } of shown) {
-      this.out.command(`::${level} title=${escapeProperty(title)}::${escapeData(message)}`);
+      this.out.command(`::${level} title=${escapeProperty(title)}::${escapeData(withoutDownload(message))}`);
     }
     const rest = levels.flatMap((annotations) => annotations.slice(MAX_OF_A_LEVEL));
     // Notices have a limit of their own, so GitHub shows this one beside the others.
@@ -121,7 +122,7 @@ export class GitHubReporter implements Reporter {
       const explanations = explained.map((seed) => explanation(report, seed, this.page, this.out));
       appendFileSync(
         this.summaryFile,
-        summary(report, exitCode, { limits, rest }, textTerminal(language)) + explanations.join(""),
+        withoutDownload(summary(report, exitCode, { limits, rest }, textTerminal(language)) + explanations.join("")),
       );
     } catch (error) {
       throw new OutputError(this.summaryFile, error);

@@ -12,6 +12,7 @@ import { GitHubReporter } from "./github.ts";
 import { JUnitReporter } from "./junit.ts";
 import { ListReporter } from "./list.ts";
 import type { Reporter, ReportExtras, RunTitle } from "./reporter.ts";
+import { guardCommands } from "../shell/guard-commands.ts";
 import { reportPage } from "../../files/report-page.ts";
 
 type MakeReporter = (out: Terminal) => Reporter;
@@ -22,7 +23,7 @@ const REPORTERS: ReadonlyMap<string, MakeReporter> = new Map<string, MakeReporte
   // Print the page without escaping, because its Content-Security-Policy has the hashes of its scripts and styles.
   ["html", (out) => ({ end: (report, extras) => out.command(reportPage(report, extras?.own)) })],
   ["json", (out) => ({ end: (report) => out.write(`${JSON.stringify(withLimits(report), null, 2)}\n`) })],
-  ["junit", (out) => new JUnitReporter(out)],
+  ["junit", (out) => new JUnitReporter(guardCommands(out))],
   ["github", (out) => new GitHubReporter(out, process.env["GITHUB_STEP_SUMMARY"], process.env["FAULTLINE_REPORT_URL"])],
 ]);
 
@@ -63,7 +64,7 @@ export class ReporterSet {
           text("error-for-example", { example: `${name}=out/report` }),
         );
       const buffer = textTerminal(out.language);
-      return { name, reporter: make(buffer), file: { path, buffer } };
+      return { name, reporter: make(guardCommands(buffer)), file: { path, buffer } };
     });
   }
 

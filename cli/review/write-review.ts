@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { shellWord } from "../../explain/replay-command.ts";
+import { shellWord, withoutDownload } from "../../explain/replay-command.ts";
 import { build } from "../../files/build.ts";
 import { writeOutput } from "../../files/output-file.ts";
 import { changedSince } from "../../loading/sources.ts";
@@ -66,7 +66,7 @@ export function writeReview(path: string, review: Review, out: Terminal): void {
   );
   // By the first line, a later command knows that it may replace the file.
   const head = [`<!-- faultline review, build ${build} -->`, `# ${say(language, "pick-title")}`];
-  writeOutput(path, `${[...head, ...body].join("\n\n")}\n`);
+  writeOutput(path, withoutDownload(`${[...head, ...body].join("\n\n")}\n`));
 }
 
 /** Returns the runs that `start` has saved for the named designs, unless their files or Faultline have changed since. */

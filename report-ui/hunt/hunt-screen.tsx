@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { isCommand } from "../../explain/replay-command.ts";
+import { isCommand, withoutDownload } from "../../explain/replay-command.ts";
 import { compareFindingNeeds } from "../../report/describe-known.ts";
 import { summarizeHunt, type HuntReport } from "../../report/hunt/hunt-summary.ts";
 import type { ShownRun } from "../../report/hunt/shown-run.ts";
@@ -78,7 +78,7 @@ function NextSteps({ advice }: { readonly advice: readonly HuntAdvice[] }) {
           <div>
             {lines.map((line) =>
               isCommand(line) ? (
-                <Command key={line} line={line} />
+                <Command key={line} line={withoutDownload(line)} />
               ) : (
                 <p key={line} class="mono">
                   {line}

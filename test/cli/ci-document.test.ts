@@ -55,7 +55,10 @@ function folderWithNpx(): string {
   });
   mkdirSync(join(folder, "bin"));
   const npx = join(folder, "bin/npx");
-  writeFileSync(npx, `#!/bin/sh\nshift\nexec "${process.execPath}" "${join(ROOT, "cli/faultline.js")}" "$@"\n`);
+  writeFileSync(
+    npx,
+    `#!/bin/sh\n[ "$1" = --no-install ] && shift\nshift\nexec "${process.execPath}" "${join(ROOT, "cli/faultline.js")}" "$@"\n`,
+  );
   chmodSync(npx, 0o755);
   return folder;
 }
@@ -86,7 +89,7 @@ describe.each([
     const files = readFileSync(join(ROOT, page), "utf8").matchAll(/<!-- file: (\S+) -->\s+```\w+\n([^]*?)```/g);
     for (const [, name, content] of files) writeFileSync(join(folder, name), content);
     for (const command of new Set(["npx faultline init", ...shellCommands(page)])) {
-      expect(command).toMatch(/^npx faultline /);
+      expect(command).toMatch(/^npx (--no-install )?faultline /);
       const { code, output } = await shell(lightened(command), folder);
       // With so little work, a run may leave some expectations undecided.
       expect([0, 2], `${command}\n${output}`).toContain(code);

@@ -6,6 +6,7 @@ import { readRun, runLine, unfold, visit, waitForFrames } from "./visit.js";
 
 /** @typedef {import("./run.js").Tools} Tools */
 
+const PROGRAM = "npx --no-install faultline";
 /** The exit codes of a command that has run: as expected, violated, and undecided. */
 const RESULTS = [0, 1, 2];
 
@@ -103,10 +104,11 @@ async function replayLine(line, folder) {
 async function runCommandsOfScreen({ same, page, folder }) {
   await unfold(page);
   const texts = await page.locator("main :is(code, pre.command)").allTextContents();
-  const lines = texts.flatMap((text) => text.split("\n")).filter((line) => line.startsWith("npx faultline "));
+  const lines = texts.flatMap((text) => text.split("\n")).filter((line) => line.startsWith("npx "));
   same(`${page.url()} offers a command`, lines.length > 0, true);
   for (const line of new Set(lines)) {
-    const [, limit = ""] = Object.entries(LIMITS).find(([words]) => line.startsWith(`npx faultline ${words} `)) ?? [];
+    const [, limit = ""] = Object.entries(LIMITS).find(([words]) => line.startsWith(`${PROGRAM} ${words} `)) ?? [];
+    same(`${line} downloads nothing`, line.startsWith(`${PROGRAM} `), true);
     const { status } = await runLine(`${line} ${limit}`, folder);
     same(`${line} runs`, RESULTS.includes(Number(status)) || status, true);
   }
@@ -134,14 +136,14 @@ async function runCommandsOfOwnDesign(tools) {
   const shrunk = await readRun(page);
   same("the report of a user's design opens a shrunk run", page.url().includes("#run/"), true);
   await replayOpenRun(tools, "the shrunk run of a user's design");
-  const last = stdout.match(/npx faultline replay .*/g)?.at(-1) ?? "";
+  const last = stdout.match(/npx (--no-install )?faultline replay .*/g)?.at(-1) ?? "";
   same(`beneath the shrunk story: ${last}`, (await replayLine(last, folder))?.fingerprint, shrunk.fingerprint);
 
   await runLine("npx faultline hunt './my design.mjs' --seed 1 --workers 1 --tries 20", folder);
   await page.goto(pathToFileURL(join(folder, "out/hunt.html")).href);
   await page.waitForSelector(".hunt-run");
   const offered = await page.locator(".result-command code").allTextContents();
-  const others = offered.filter((line) => !line.startsWith("npx faultline "));
+  const others = offered.filter((line) => !line.startsWith(`${PROGRAM} `));
   same("a hunt offers only commands to copy", others, []);
   const replay = await replayLine((await page.textContent(".hunt-run .result-command code")) ?? "", folder);
   // One of these commands shrinks the case further, so they must follow its replay.

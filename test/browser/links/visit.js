@@ -59,5 +59,9 @@ export async function readRun(page) {
  */
 export function runLine(line, folder) {
   const program = { NODE: process.execPath, PROGRAM: join(import.meta.dirname, "../../../cli/faultline.js") };
-  return run(["sh", "-c", line.replace(/^npx faultline /, 'exec "$NODE" "$PROGRAM" ')], folder, program);
+  return run(
+    ["sh", "-c", line.replace(/^npx (--no-install )?faultline /, 'exec "$NODE" "$PROGRAM" ')],
+    folder,
+    program,
+  );
 }

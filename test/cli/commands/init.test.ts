@@ -34,7 +34,7 @@ test("writes six files into a new folder, and says what to do next", async () =>
   ]);
   expect(read(folder, WORKFLOW)).toContain("--design ./design.mjs");
   expect(out).toContain(`cd ${folder}\n`);
-  expect(out).toContain("npx faultline hunt ./design.mjs");
+  expect(out).toContain("npx --no-install faultline hunt ./design.mjs");
 });
 
 test("a Go project is built in its own folder before the workflow runs it, and Git ignores the program", async () => {
@@ -52,7 +52,7 @@ test("a Go project is built in its own folder before the workflow runs it, and G
 test("a server in Go is built by Faultline, and needs no package for Maelstrom", async () => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --template go-server`);
-  expect(out).toMatch(pattern`${breaking("main.go")} +npx faultline build\n.*faultline hunt`);
+  expect(out).toMatch(pattern`${breaking("main.go")} +npx --no-install faultline build\n.*faultline hunt`);
   expect(out).not.toMatch(/maelstrom/i);
   expect(read(folder, "main.go").match(/BREAK ME/g)).toHaveLength(1);
   expect(read(folder, "scenario.mjs")).toContain("delete: 1");
@@ -62,7 +62,7 @@ test("a server in Go is built by Faultline, and needs no package for Maelstrom",
 test("a server for Node needs no build", async () => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --template node-server`);
-  expect(out).toMatch(pattern`${breaking("store.mjs")} +npx faultline hunt`);
+  expect(out).toMatch(pattern`${breaking("store.mjs")} +npx --no-install faultline hunt`);
   expect(read(folder, "store.mjs").match(/BREAK ME/g)).toHaveLength(1);
   expect(out + read(folder, WORKFLOW)).not.toContain("faultline build");
 });

@@ -34,7 +34,7 @@ test("ten errors become annotations, and the job's summary lists the others", ()
   expect(lines).toHaveLength(11);
   expect(lines.at(-1)).toMatch(pattern`^::notice::${saying("github-more", { count: 6 })}`);
   expect(lines[0]).toMatch(
-    pattern`^::error title=✘ ${onSingle}%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx faultline replay compaction-race`,
+    pattern`^::error title=✘ ${onSingle}%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx --no-install faultline replay compaction-race`,
   );
   const summary = readFileSync(file, "utf8");
   expect(summary).toMatch(
@@ -78,7 +78,7 @@ test("the job's summary explains a violation and links its run", () => {
   expect(summary).toContain("(<https://example.test/report/#m1/abc1234/compaction-race/single/7/story>)");
   // Nothing in the text can end its block.
   expect(summary).toMatch(/\n````text\nreplica ```js``` <b>reads\n\n.*\n(.* --against \S+\n)?````\n/);
-  expect(summary).toMatch(/ npx faultline replay compaction-race --design single --seed 7 --build \w+\n/);
+  expect(summary).toMatch(/ npx --no-install faultline replay compaction-race --design single --seed 7 --build \w+\n/);
   for (const page of [undefined, "", "javascript:alert(1)", "https://a> <b"]) {
     expect(summaryWith(page)).toContain(
       `${say("en", "github-enter-code")} \`#m1/abc1234/compaction-race/single/7/story\``,

@@ -28,7 +28,7 @@ export default defineDesign({
 function project() {
   const repository = scratchRepository();
   const shell = (line: string) =>
-    spawnSync(line.replace(/^npx faultline/, `"${process.execPath}" "${LAUNCHER}"`), {
+    spawnSync(line.replace(/^npx --no-install faultline/, `"${process.execPath}" "${LAUNCHER}"`), {
       shell: true,
       cwd: repository.top,
       encoding: "utf8",
@@ -36,13 +36,13 @@ function project() {
     });
   const path = join(repository.top, "review.md");
   const review = (words: string) => {
-    const { status, stderr } = shell(`npx faultline ${words} --markdown review.md`);
+    const { status, stderr } = shell(`npx --no-install faultline ${words} --markdown review.md`);
     const text = readFileSync(path, "utf8");
     return {
       status,
       stderr,
       text,
-      commands: text.split("\n").filter((line) => line.startsWith("npx faultline replay")),
+      commands: text.split("\n").filter((line) => line.startsWith("npx --no-install faultline replay")),
     };
   };
   return { ...repository, path, shell, review };

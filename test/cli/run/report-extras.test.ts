@@ -13,7 +13,7 @@ const folder = mkdtempSync(join(tmpdir(), "faultline-extras-"));
 const [blob, junit] = [join(folder, "1.blob"), join(folder, "junit.xml")];
 const scenario = join(import.meta.dirname, "../fixtures/careless.mjs");
 const STORY = /\n1\. .*\n2\. /;
-const COMMAND = `\nnpx faultline replay ${scenario} --design shared-disk:as-written --seed`;
+const COMMAND = `\nnpx --no-install faultline replay ${scenario} --design shared-disk:as-written --seed`;
 
 afterAll(() => rmSync(folder, { recursive: true }));
 

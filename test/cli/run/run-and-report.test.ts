@@ -381,7 +381,7 @@ describe("a scenario file", () => {
       execFileSync(process.execPath, [launcher, ...words.split(" ")], { cwd: folder, encoding: "utf8" });
     start(at("own"), "run ./tiny.mjs --seeds 1 --reporter json=out/report.json");
     const why = start(at("."), "why single recovery --report own/out/report.json");
-    expect(why).toContain("npx faultline replay ./own/tiny.mjs --design single --seed ");
+    expect(why).toContain("npx --no-install faultline replay ./own/tiny.mjs --design single --seed ");
     expect(start(at("."), "replay ./own/tiny.mjs --seed 1")).toMatch(saying("replay-faults", { faults: "partition" }));
   });
 });

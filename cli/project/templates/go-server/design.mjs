@@ -1,4 +1,4 @@
-// Build the server first, and again after each change: npx faultline build
+// Build the server first, and again after each change: npx --no-install faultline build
 import { serverDesign } from "faultline/server";
 
 // This adapter tells Faultline how to start the server, and turns each operation of a client into a request.
