@@ -16,7 +16,6 @@ export interface Warning {
     | "unknown-outcomes"
     | "adapter-check-sql-error"
     | "change-not-shown"
-    | "shared-epoch"
     | "late-import";
   /** The file, field or function that was given it, or the address of a listener. */
   readonly where: string;

@@ -11,6 +11,7 @@ import { isFile } from "../files/real-files.ts";
 import { findRepeatedKey } from "../files/repeated-key.ts";
 import { fixSharedRegion } from "../programs/region/fix-region.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
+import { recordReads } from "./read-files.ts";
 
 interface Resolved {
   readonly url: string;
@@ -126,8 +127,9 @@ export async function importModule(path: string, query = ""): Promise<Record<str
   const url = `${pathToFileURL(resolve(path)).href}${query}`;
   // Runs refuse the real time zone and locale, but could not tell what a module has derived from them while it loaded.
   const restoreRegion = fixSharedRegion(() => true);
+  const module = isFile(path) ? realpathSync(path) : path;
   try {
-    return (await import(/* @vite-ignore */ url)) as Record<string, unknown>;
+    return (await recordReads(module, () => import(/* @vite-ignore */ url))) as Record<string, unknown>;
   } finally {
     restoreRegion();
     // Node replaces invalid bytes silently, or fails with a syntax error that does not name the cause.

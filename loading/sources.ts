@@ -1,8 +1,8 @@
 import { readFileSync, statSync } from "node:fs";
-import { relative, sep } from "node:path";
-import type { Sources } from "../report/changed-source.ts";
+import { parse, relative, sep } from "node:path";
+import { nameRecipe, type Sources } from "../report/changed-source.ts";
 import type { NamedReport } from "../report/merge-reports.ts";
-import { Secrets } from "../host/text/secrets.ts";
+import { MAX_FILE_LENGTH, Secrets } from "../host/text/secrets.ts";
 import { listProgramHashes } from "../runs/program-hashes.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { listNamedVariables } from "./adapter-inputs.ts";
@@ -12,6 +12,8 @@ import { filesOfModule } from "./import-module.ts";
 import { contentHash } from "../files/content-hash.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
 import { realProgramOf } from "../topologies/definition/real-program.ts";
+import { isFile } from "../files/real-files.ts";
+import { listReadFiles } from "./read-files.ts";
 import { isScenarioModule } from "./scenario-word.ts";
 import { splitTraceOptions } from "./trace-options.ts";
 import { withoutChanges } from "../topologies/definition/variant-name.ts";
@@ -39,14 +41,27 @@ function hashParts(word: string, design: Topology | undefined): [part: string, h
     secrets.addFrom({ env: { [name]: process.env[name] } });
     return [`$${name}`, hash([name, secrets.maskData(process.env[name])])];
   });
-  if (design === undefined) return variables;
+  const inputs = [...variables, ...listReadFiles(filesOfModule(word)).filter(isFile).map(hashReadFile)];
+  if (design === undefined) return inputs;
   const { promises, faultModel, settings } = design;
   const program = realProgramOf(design);
   return [
-    ...variables,
+    ...inputs,
     ["declarations", hash([promises, { ...faultModel, within: [...faultModel.within] }, settings])],
     ...(program === undefined ? [] : listProgramHashes(program)),
+    ...(program?.imageRecipes ?? []).map(([option, recipe]): [string, string] => [nameRecipe(option), recipe]),
   ];
+}
+
+/** As with variables, the secrets in a file do not count. */
+function hashReadFile(file: string): [part: string, hash: string] {
+  const content = readFileSync(file);
+  if (content.length > MAX_FILE_LENGTH) return [nameFile(file), contentHash(content)];
+  const secrets = new Secrets();
+  secrets.addFrom({ files: [[file, content]] });
+  // A file with a name such as "db-password.txt" may have only one word, which is the secret.
+  secrets.addFrom({ env: { [parse(file).name]: /^[^\s[{]+(?=\s*$)/.exec(content.toString())?.[0] } });
+  return [nameFile(file), contentHash(Buffer.from(secrets.mask(content.toString("latin1"))))];
 }
 
 /** Hashes the modules, and all files that they import or run. */

@@ -11,6 +11,17 @@ export function changedSource(before: Sources = [], now: Sources = []): string |
   return lostSource(before, now) ?? lostSource(now, before);
 }
 
+/** Names the part that says how Faultline has made a disk image. */
+export function nameRecipe(image: string): string {
+  return `recipe of ${image}`;
+}
+
+/** Each machine makes such an image by itself, and `initdb` never writes the same bytes twice. So only its recipe counts. */
+export function withoutMadeImages(sources: Sources = []): Sources {
+  const names = new Set(sources.map(nameSource));
+  return sources.filter((source) => !names.has(nameSource({ ...source, part: nameRecipe(source.part ?? "") })));
+}
+
 function lostSource(own: Sources, others: Sources): string | undefined {
   const hashes = new Map(others.map((source) => [nameSource(source), source.hash]));
   const contents = new Set(hashes.values());

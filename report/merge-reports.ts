@@ -1,6 +1,6 @@
 import { fillTable } from "../runs/results/comparison-table.ts";
 import { sumLedger } from "../runs/results/ledger.ts";
-import { changedSource, type Sources } from "./changed-source.ts";
+import { changedSource, withoutMadeImages } from "./changed-source.ts";
 import { sumKnown } from "./describe-known.ts";
 import { withoutSamples } from "./entry-record.ts";
 import { joinEntries } from "./join-entries.ts";
@@ -97,15 +97,10 @@ function checkSame(first: NamedReport, other: NamedReport, free: readonly Option
     const values = { a: String(left ?? "none"), b: String(right ?? "none") };
     throw new MergeError("merge-options-differ", { ...names, option, ...values });
   }
-  const path = changedSource(withoutImages(a), withoutImages(b));
+  const path = changedSource(withoutMadeImages(a.sources), withoutMadeImages(b.sources));
   if (path !== undefined) throw new MergeError("merge-source-differs", { ...names, path });
   // A hunt chooses its scenarios as it goes.
   if (a.hunt === undefined && subjects(a) !== subjects(b)) throw new MergeError("merge-entries-differ", names);
-}
-
-/** Each machine may make its own disk image, and tools such as `initdb` never write the same bytes twice. */
-function withoutImages({ sources = [] }: SuiteReport): Sources {
-  return sources.filter(({ part }) => part?.startsWith("diskImage") !== true);
 }
 
 /** Describes the entries of a report as a single text, for comparison. */

@@ -7,6 +7,7 @@ import type { RunResult } from "../sim/simulation.ts";
 import type { StepLog } from "../sim/step-log.ts";
 import { ObservedTrace, type RetainedTrace, type TraceSink } from "../sim/trace.ts";
 import type { ProgramRun } from "../topologies/definition/compiled-program.ts";
+import { realProgramOf } from "../topologies/definition/real-program.ts";
 import type { StepInvariant } from "../topologies/definition/step-invariant.ts";
 import type { ClusterConfig, ClusterSettings, NodeState, Topology } from "../topologies/definition/topology.ts";
 import type { Cluster } from "./cluster.ts";
@@ -232,8 +233,9 @@ async function buildWatchedWorld(
   const { nodes, mount } = topology.place(plan.cluster);
   const effects = new EffectWatch();
   const hasEffects = topology.actions.some(({ effect }) => effect !== undefined);
+  const implied = realProgramOf(topology)?.impliedInvariants ?? [];
   // Checking invariants after each step takes an eighth of the time, so a run that gets no verdict skips them.
-  const all = [...topology.invariants, ...(hasEffects ? [effects] : []), ...(options.moreInvariants ?? [])];
+  const all = [...topology.invariants, ...implied, ...(hasEffects ? [effects] : []), ...(options.moreInvariants ?? [])];
   const watched = options.answersOnly === true ? [] : all;
   const invariants = new InvariantWatch(trace, watched, {
     hosts: nodes.map(({ name }) => name),

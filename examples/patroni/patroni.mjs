@@ -63,6 +63,8 @@ export const patroniWith = (mode, options) =>
     env: { TZ: "UTC" },
     fileSystem: "ext4",
     leads,
+    // Two standbys can choose the same timeline.
+    oneLeaderPerEpoch: false,
 
     // Faults begin when a failover is possible: both standbys stream, and etcd knows the synchronous one.
     async setup({ id }, { postgres, http }) {

@@ -119,7 +119,8 @@ async function tell(
     (await recall(JSON.stringify(tried), () => run.experiment(tried, ...subject))) ?? "unclear";
   const told = await tellFinding({ ...run, recursWith, experiment }, proven, harm, breaksPromise(report, finding));
   const shared = run.isCompiled && finding.kind !== "invariant-broken" && findSharedEpoch(run.trace.records);
-  const sharedEpoch = shared && { ...shared, isForbidden: topology.invariants.length > 0 };
+  const invariants = [...topology.invariants, ...(realProgramOf(topology)?.impliedInvariants ?? [])];
+  const sharedEpoch = shared && { ...shared, isForbidden: invariants.length > 0 };
   const notes = { ...(settings.length > 0 && { settings }), ...(sharedEpoch && { sharedEpoch }) };
   const start = report.beganPrepared === true && { beganPrepared: true as const };
   const story = { ...told, ...notes, ...start, ...listRefusedFeatures(run) };

@@ -22,7 +22,7 @@ const SETTING =
   /(?<![\w.-])([\w.-]{1,100})["']?(?=(?:[ \t]*[=:][ \t]*|[ \t]+)(?:"([^"\n]+)"|'([^'\n]+)'|([^\s"';&]+)))/g;
 const COMMENT = /^\s*(#|;|\/\/).*/gm;
 /** A larger file is no configuration. */
-const MAX_FILE_LENGTH = 65_536;
+export const MAX_FILE_LENGTH = 65_536;
 /** The fields that code compares. They are our own words, even if a secret is the same word. */
 const OWN_FIELDS: ReadonlySet<string> = new Set([
   "kind",

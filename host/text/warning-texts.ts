@@ -24,7 +24,5 @@ export const warningTexts = {
     "warning: {where} got an SQL error during a call of '{key}' that failed in the adapter check ({known}); Faultline repeats the call, but the same error may cause a finding later (docs/databases.md)",
   "warning-unknown-outcomes":
     "warning: {where} has had no fault, but many calls of '{key}' had an unknown outcome ({known}). Faultline can check little about such calls, so give a result whenever the server's reply is clear (docs/servers.md)",
-  "warning-shared-epoch":
-    "warning: {where} had two leaders in one epoch ({known}). If its protocol forbids that, as Raft does, set {key}: true in the adapter, which makes it a finding (docs/databases.md)",
   "warning-short-name": "note: {where} means {key}; faultline list names its other modes",
 } as const;

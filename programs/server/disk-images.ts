@@ -7,7 +7,11 @@ import { isPath, toRealPath, type FolderOptions } from "./folder-options.ts";
 export const IMAGE_LIMITS = { entries: 10_000, mebibytes: 512 } as const;
 const FOR_ALL = "diskImage";
 
+/** The hash of what an image was made from, by its folder, if Faultline has made it. */
+export const imageRecipes = new Map<string, string>();
+
 interface Image {
+  readonly recipe: string | undefined;
   readonly listed: ListedFolder;
   readonly entries: readonly DiskImageEntry[];
 }
@@ -39,6 +43,12 @@ export class DiskImages {
   hash(): [option: string, hash: string][] {
     return [...this.images].map(([option, { listed }]) => [option, hashFolder(listed)]);
   }
+
+  listRecipes(): (readonly [option: string, hash: string])[] {
+    return [...this.images].flatMap(([option, { recipe }]) =>
+      recipe === undefined ? [] : [[option, recipe] as const],
+    );
+  }
 }
 
 function readImage(option: string, path: string): Image {
@@ -53,5 +63,5 @@ function readImage(option: string, path: string): Image {
     content: file?.readAll(),
     target,
   }));
-  return { listed, entries };
+  return { recipe: imageRecipes.get(path), listed, entries };
 }

@@ -22,6 +22,7 @@ import type { ClusterConfig, RoleRule } from "../../topologies/definition/topolo
 import type { Program } from "../program.ts";
 import { findTiers } from "./application-roles.ts";
 import { DiskImages } from "./disk-images.ts";
+import { chooseEpochChecks } from "./epoch-leaders.ts";
 import type { GracefulStop } from "./graceful-stop.ts";
 import { FOLDER_RULES, isPath, type FolderOptions } from "./folder-options.ts";
 import { CLIENT_ID } from "./maelstrom/protocol.ts";
@@ -59,6 +60,11 @@ export interface CompiledOptions
    * clients ask any of these nodes, and skip the others.
    */
   readonly clients?: "any" | "first" | readonly string[];
+  /**
+   * Whether two nodes that report that they lead one epoch are a finding, as in Raft. By default they are. With true, a test in
+   * which no leader reports an epoch also says that it has not tested this.
+   */
+  readonly oneLeaderPerEpoch?: boolean;
 }
 
 /** The values that the declared settings of a program have in one run. */
@@ -120,6 +126,7 @@ export const COMMON_RULES: OptionRules<CompiledOptions & { args: unknown; env: u
   ],
   clients: [v.union([v.picklist(["any", "first"]), nodeIds]), '"any", "first", or a list of ids such as "n1"'],
   oldBuild: [v.boolean(), "true or false"],
+  oneLeaderPerEpoch: [v.boolean(), "true or false"],
   ...FOLDER_RULES,
 
   mount: undefined,
@@ -157,8 +164,10 @@ export function createProgramDesign(
     diskImage,
     withoutFaults,
     shortTransfers,
+    oneLeaderPerEpoch,
     ...fields
   } = rest;
+  const epochChecks = chooseEpochChecks(oneLeaderPerEpoch);
   const images = new DiskImages(diskImage);
   const secrets = new Secrets();
   const { path, hash, libraries, modules = [], isScript = false } = program;
@@ -217,6 +226,7 @@ export function createProgramDesign(
     ]),
     faultModel: chooseFaultModel({ faultModel: fields.faultModel, withoutFaults, disk, mount }, meetsDuplicates),
     ...work,
+    invariants: epochChecks.declared,
     leaderless: clients !== "first",
     roles: (clients === "first" ? ROLES : OPTIONAL_ROLES).map((rule) =>
       rule.role === "disk" && sharedDisk !== undefined ? { ...rule, holders: () => [sharedDisk] } : rule,
@@ -229,6 +239,7 @@ export function createProgramDesign(
       secrets,
       hashFolders: () =>
         combineHashes([...[...all, ...ofClients].flatMap((each) => each.hashFolders?.() ?? []), ...images.hash()]),
+      imageRecipes: images.listRecipes(),
       findDiskImage: (ofDisk) => images.find(ofDisk),
       modules,
       mountPoint,
@@ -249,6 +260,7 @@ export function createProgramDesign(
       upgrade: others.upgradeFrom && { canRollBack },
       gracefulStop,
       shortTransfers,
+      impliedInvariants: epochChecks.implied,
       ...traits,
       open,
     },

@@ -2,7 +2,7 @@ import type { Host } from "../../host/host.ts";
 import { withFormerError, withFrames } from "../../host/program-crash.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import type { ProgramControl } from "../../topologies/definition/compiled-program.ts";
-import { trace, type BlockEvent } from "../../topologies/definition/events.ts";
+import { trace, type BlockEvent, type ReportStatement } from "../../topologies/definition/events.ts";
 import type { ClientOperation } from "../../topologies/operations/operation.ts";
 import type { ClientReply } from "../../topologies/serving/protocol.ts";
 import { serveClients } from "../../topologies/serving/serve.ts";
@@ -181,6 +181,8 @@ export abstract class ProgramNode<Cluster extends ProgramCluster> implements Top
     const state = { role, lastEpochLed: epoch };
     if (isNew) this.host.recorder?.trace({ kind: "state-reported" } satisfies BlockEvent, state);
     if (role !== "replica" && isNew) trace(this.host, { kind: "epoch-began", epoch });
+    if (role !== "replica" && epoch !== undefined)
+      this.host.witness?.<ReportStatement>({ kind: "block-report", role, fields: { epoch }, changes: { epoch } });
     this.role = role;
     this.epoch = epoch;
   }

@@ -45,6 +45,27 @@ export function checkMigrations(project) {
   check("a changed file that the schema includes gives a new image", images[0] !== images[1]);
 }
 
+/** Each part has a cache of its own, as on another machine. @param {import("./project.js").Project} project */
+export function checkMergedImages(project) {
+  const write = (/** @type {string} */ file, /** @type {string} */ content) =>
+    writeFileSync(join(project.folder, file), content);
+  const runPart = (/** @type {number} */ part) => {
+    const words = `run calm-requests --design ./parts.mjs --seeds 2 --workers 1 --shard ${part}/2 --blob ${part}.blob`;
+    project.faultline(words.split(" "), { env: { XDG_CACHE_HOME: join(project.folder, `machine-${part}`) } });
+  };
+  const merge = () => project.faultline(["merge", "1.blob", "2.blob"]);
+  const script = "psql -c 'create table kv (k text primary key, v text); create table ids as select random()'\n";
+  write("parts.mjs", STANDBY.replaceAll("({ settings", '({ migrate: ["sh", "parts.sh"], settings'));
+  write("parts.sh", script);
+  for (const part of [1, 2]) runPart(part);
+  const same = merge();
+  check("parts that have made their own images are merged", same.status !== 254, same.text);
+  write("parts.sh", `${script}psql -c 'create table added ()'\n`);
+  runPart(2);
+  const other = merge();
+  check("but not if their tables differ", other.status === 254 && other.text.includes("diskImage"), other.text);
+}
+
 /** @param {import("./project.js").Project} project */
 export function checkSerializableStandby(project) {
   writeFileSync(join(project.folder, "standby.mjs"), STANDBY);

@@ -38,7 +38,7 @@ import { checkMappedLog } from "./mappings.js";
 import { checkNativeUpgrade, checkProxy } from "./mixed.js";
 import { checkDataOutside } from "./outside-disk.js";
 import { checkOrdinaryServers } from "./ordinary/check.js";
-import { checkMigrations, checkSerializableStandby } from "./postgres-image.js";
+import { checkMergedImages, checkMigrations, checkSerializableStandby } from "./postgres-image.js";
 import { checkScriptWithHelper, checkSingleProcesses } from "./processes.js";
 import { Project } from "./project.js";
 import { checkRealNode } from "./real-node.js";
@@ -120,6 +120,7 @@ const SECOND_TIER = {
   postgresql: () => checkPostgres(project),
   migrations() {
     checkMigrations(project);
+    checkMergedImages(project);
     checkSerializableStandby(project);
   },
   beanstalkd: () => followSteps("examples/beanstalkd/README.md", project.folder),

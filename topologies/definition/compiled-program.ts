@@ -6,6 +6,7 @@ import type { Secrets } from "../../host/text/secrets.ts";
 import type { Duration } from "../../host/time.ts";
 import type { AssertionsOfRun } from "./assertion.ts";
 import type { FaultKind } from "./fault-model.ts";
+import type { StepInvariant } from "./step-invariant.ts";
 import type { Build, ClusterConfig, TopologyNode } from "./topology.ts";
 
 /** A compiled program that the nodes of a design run. */
@@ -21,8 +22,12 @@ export interface CompiledProgram {
   readonly libraries?: Readonly<Record<string, string>> | undefined;
   /** Hashes the content of the real folders that the design uses, by their names. That may take a second. */
   readonly hashFolders?: () => Readonly<Record<string, string>>;
+  /** For each disk image that Faultline has made: its option, and a hash of what it was made from. */
+  readonly imageRecipes?: readonly (readonly [option: string, hash: string])[];
   /** Hashes what the nodes start with, by the options "args", "env" and "files". */
   readonly hashStart?: () => Readonly<Record<string, string>>;
+  /** The invariants that are checked although the design does not declare them. They do not count among what was tested. */
+  readonly impliedInvariants?: readonly StepInvariant[];
   /** The secrets among what its processes have started with so far. */
   readonly secrets?: Secrets;
   /** Returns what a new disk has, by the name of its node or of the shared disk. Default: nothing. */

@@ -268,8 +268,6 @@ export interface StartOptions extends CompiledOptions {
    * leaders of lower epochs and those without one.
    */
   readonly leads?: (line: string) => boolean | { readonly epoch: number } | undefined;
-  /** Whether two leaders in one epoch are a finding, as in Raft. Default false: they are a warning. */
-  readonly oneLeaderPerEpoch?: boolean;
   /** Called once in each run, when the cluster has started. It may watch the nodes in an endless loop, and promote one. */
   readonly operator?: (operator: Operator) => Promise<void>;
   /** What hunts do to a node between and during faults, by name. An action returns false if it was not possible. */

@@ -12,7 +12,6 @@ import type { ServerAccess } from "./adapter-call.ts";
 import type { StartOptions } from "./adapter.ts";
 import { resolveClientProgram } from "./client/client-options.ts";
 import { ClientPrograms } from "./client/client-programs.ts";
-import { EpochLeaders } from "./epoch-leaders.ts";
 import { NodeConfiguration, type SavedConfiguration } from "./node-configuration.ts";
 import { needsOperator } from "./operator/operator-options.ts";
 import { ServerOperator } from "./operator/server-operator.ts";
@@ -53,7 +52,6 @@ export class ServerCluster extends ProgramCluster {
   /** Whether the run has begun from prepared disks, whose set-up has passed the adapter check. */
   beganPrepared = false;
   readonly configurations: ReadonlyMap<string, NodeConfiguration>;
-  readonly epochLeaders: EpochLeaders;
   readonly operator: ServerOperator | undefined;
   readonly clients: ClientPrograms | undefined;
   private readonly latestNodes = new Map<string, ServerNode>();
@@ -78,7 +76,6 @@ export class ServerCluster extends ProgramCluster {
     this.configurations = new Map(
       settings.nodes.map((node) => [node, new NodeConfiguration(this.adapter, settings.mountPoint)]),
     );
-    this.epochLeaders = new EpochLeaders(settings.name, adapter);
     this.operator = needsOperator(this.adapter) ? new ServerOperator(this) : undefined;
     const client = resolveClientProgram(adapter);
     this.clients = client && new ClientPrograms(this, client);

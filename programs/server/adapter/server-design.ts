@@ -12,7 +12,6 @@ import { findMethods, listMethodNames, selectOptions } from "./adapter-methods.t
 import { OPERATIONS_RULE } from "./client/client-options.ts";
 import { describeUse, hashStartOptions } from "./command-lines.ts";
 import { DATABASES_RULE, placeDatabases } from "./databases.ts";
-import { declareEpochs } from "./epoch-leaders.ts";
 import { checkInputOptions, takesInput } from "./input/input-options.ts";
 import { nameServerMessage } from "./name-message.ts";
 import { declareOperator, OPERATOR_RULES } from "./operator/operator-options.ts";
@@ -46,7 +45,6 @@ const ADAPTER_RULES = {
   gracefulStop: GRACEFUL_STOP_RULE,
   setup: METHOD,
   leads: METHOD,
-  oneLeaderPerEpoch: [v.boolean(), "true or false"],
   workload: undefined,
 } as const;
 const RULES: OptionRules<StartOptions> = { ...ADAPTER_RULES, ...COMMON_RULES };
@@ -111,6 +109,8 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
     ...(others.ofNodes?.values() ?? []),
   ].flat())
     if (!hasSockets && !usesInput) throw new MessageError(text("wasi-no-sockets", { path }));
+  if (options.oneLeaderPerEpoch === true && options.leads === undefined)
+    throw new TypeError("serverDesign: 'oneLeaderPerEpoch' needs a function 'leads' that returns { epoch }");
   const found = findMethods(adapter, options);
   const { disk = "local", failedSync = "marked-clean", keepsConnections = true } = options;
   const common = Object.fromEntries(
@@ -139,7 +139,7 @@ export function designOfServer(program: Program, adapter: StartOptions, others: 
     },
     others,
   );
-  return { ...design, ...declareOperator(options), ...declareEpochs(options) };
+  return { ...design, ...declareOperator(options) };
 }
 
 /** Finding out whether a first start is costly takes a further one. Only servers for Linux are likely to repay that. */

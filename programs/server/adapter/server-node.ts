@@ -118,7 +118,6 @@ export class ServerNode extends ProgramNode<ServerCluster> {
     }
     if (leads === false) this.takeRole("replica");
     else if (leads === true || epoch !== undefined) this.takeRole("leader", this.configuration.epoch);
-    if (typeof epoch === "number") this.shared.epochLeaders.add(this.host, epoch);
   }
 
   protected suggestOption({ args }: ProgramArguments): string {

@@ -6,6 +6,7 @@ import { contentHash } from "../../../files/content-hash.ts";
 import { MessageError, text } from "../../../terminal/usage-error.ts";
 import { hashFolder, listHostFolders, type ListedFolder } from "../../files/host-folders.ts";
 import { buildOnce, evictUnused } from "../../linux/build-once.ts";
+import { imageRecipes } from "../disk-images.ts";
 import { PROTOCOL_TABLES } from "../protocols/postgres.ts";
 import type { PostgresInstallation } from "./postgres-installation.ts";
 
@@ -58,6 +59,8 @@ const QUOTED_LINES = 3;
 const INHERITED = /^(PATH|HOME|USER|LOGNAME|TMPDIR|LANG|LC_\w+|LD_LIBRARY_PATH|JAVA_HOME|VIRTUAL_ENV)$/;
 /** The commands of psql and the statements that read other files. */
 const READS_OTHER_FILES = /\\(ir?|include\w*|copy|set|lo_import)\s|\\!|\bfrom\s+(program\s+)?'|\bpg_read_/i;
+/** The rows of a table in a dump. */
+const ROWS = /^COPY .* FROM stdin;$[^]*?^\\\.$/gm;
 
 /** @throws MessageError if `initdb`, the schema or the migration fails */
 export function provideImage(installation: PostgresInstallation, { path, migrate }: Schema): PostgresImage {
@@ -72,11 +75,15 @@ export function provideImage(installation: PostgresInstallation, { path, migrate
   const build = (fresh: string): string => buildImage(installation.program, command, fresh);
   const hasUnknownInputs =
     migrate !== undefined || sqlFiles?.some((file) => READS_OTHER_FILES.test(readFileSync(file, "latin1"))) === true;
-  const cached = hasUnknownInputs ? buildInEachProcess(recipe, build) : buildOnce(nameInCache(recipe), build);
+  const { cached, schema } = hasUnknownInputs
+    ? buildInEachProcess(recipe, build)
+    : { cached: buildOnce(nameInCache(recipe), build), schema: "" };
+  const folder = join(cached, "data");
+  imageRecipes.set(folder, hashRecipe([recipe, schema]));
   evictUnused(cached, CACHE_PREFIX);
   const used = readFileSync(join(cached, "modules"), "utf8").match(/[^/\n]+$/gm) ?? [];
   const modules = ["libpqwalreceiver", ...used].map((module) => join(installation.modules, `${module}.so`));
-  return { folder: join(cached, "data"), modules: modules.filter((path) => existsSync(path)).sort() };
+  return { folder, modules: modules.filter((path) => existsSync(path)).sort() };
 }
 
 /** A copy of a server that has shut down cleanly is a valid base backup. */
@@ -89,11 +96,16 @@ export function provideStandbyImage({ folder }: PostgresImage, primary: string):
     writeFileSync(join(fresh, "postgresql.auto.conf"), `primary_conninfo = 'host=${primary} user=postgres'\n`);
   });
   evictUnused(cached, CACHE_PREFIX);
+  imageRecipes.set(cached, hashRecipe([imageRecipes.get(folder), primary]));
   return cached;
 }
 
 function nameInCache(recipe: unknown): string {
-  return CACHE_PREFIX + contentHash(Buffer.from(JSON.stringify(recipe)));
+  return CACHE_PREFIX + hashRecipe(recipe);
+}
+
+function hashRecipe(recipe: unknown): string {
+  return contentHash(Buffer.from(JSON.stringify(recipe)));
 }
 
 /**
@@ -101,19 +113,22 @@ function nameInCache(recipe: unknown): string {
  * same content is kept. Saved cases and `--resume` then see no change.
  *
  * @param build fills a folder, and returns the content of the database
+ * @returns the folder in the cache, and a hash of that content without its rows, in which migrations put random ids
  */
-function buildInEachProcess(recipe: unknown, build: (folder: string) => string): string {
+function buildInEachProcess(recipe: unknown, build: (folder: string) => string): { cached: string; schema: string } {
   // All threads must use one image. They share the id of their process, and its start time, which is field 22.
   const started = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1)?.split(" ")[19];
   const boot = readFileSync("/proc/sys/kernel/random/boot_id", "utf8");
   const note = buildOnce(nameInCache([recipe, boot, process.pid, started]), (fresh) => {
     const image = join(fresh, "image");
-    const name = nameInCache([recipe, build(image)]);
+    const content = build(image);
+    const name = nameInCache([recipe, content]);
     const cached = buildOnce(name, (folder) => cpSync(image, folder, { recursive: true }));
     rmSync(image, { recursive: true });
     writeFileSync(join(fresh, "path"), cached);
+    writeFileSync(join(fresh, "schema"), hashRecipe(content.replaceAll(ROWS, "")));
   });
-  return readFileSync(join(note, "path"), "utf8");
+  return { cached: readFileSync(join(note, "path"), "utf8"), schema: readFileSync(join(note, "schema"), "utf8") };
 }
 
 /** Returns the content of the database. @param command creates the tables. Default: those of the ready protocol */

@@ -54,13 +54,15 @@ const parseJson = (text: string | null | undefined): DataValue => JSON.parse(tex
  * For PostgreSQL and compatible servers. Its `setup` creates the tables "kv", "counters", "sets", "accounts" and "lists".
  * Transactions have the server's default isolation level. A standby refuses reads too, except in `txn`.
  */
-export const postgresProtocol: ReadyProtocol<AdaptedOperation | "setup"> = {
+export const postgresProtocol: ReadyProtocol<AdaptedOperation | "setup" | "oneLeaderPerEpoch"> = {
   port: 5432,
   leads(line) {
     const [, timeline] = /selected new timeline ID: (\d+)/.exec(line) ?? [];
     if (timeline !== undefined) return { epoch: Number(timeline) };
     return line.includes("ready to accept connections") ? true : undefined;
   },
+  // A standby chooses the next timeline that it does not know, so two standbys can choose the same one.
+  oneLeaderPerEpoch: false,
   async setup(_node, { postgres }) {
     const reply = await postgres(PROTOCOL_TABLES);
     return reply.error === undefined || isRefusedByStandby(reply);

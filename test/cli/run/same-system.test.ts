@@ -1,7 +1,8 @@
 // @module-tag slow
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { afterEach, beforeAll, expect, test, vi } from "vitest";
 import type { HuntState } from "../../../hunt/hunt-state.ts";
+import type { SuiteReport } from "../../../report/suite-report.ts";
 import { storeSource } from "../../programs/node/hosted/support.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
 import { saying } from "../../support/saying.ts";
@@ -45,6 +46,59 @@ test(
   },
 );
 
+/** Runs two parts, with a change in between, and merges them. */
+async function mergeAround(folder: string, change: () => void) {
+  const run = `run calm-requests --design ${folder}/design.mjs --seeds 2 --workers 1`;
+  await faultline(`${run} --shard 1/2 --blob ${folder}/1.blob`);
+  change();
+  await faultline(`${run} --shard 2/2 --blob ${folder}/2.blob`);
+  return await faultline(`merge ${folder}/1.blob ${folder}/2.blob`);
+}
+
+test("parts whose models have read different files are not merged", { tags: ["long"] }, async () => {
+  const folder = folderWith({ "design.mjs": diskDesignSource(`readSetting("sync.txt") === "on"`), "sync.txt": "on" });
+  const { err } = await mergeAround(folder, () => writeFileSync(`${folder}/sync.txt`, "off"));
+  expect(err).toMatch(saying("merge-source-differs", { path: /.*sync\.txt\)/ }));
+});
+
+test("parts with different disk images are not merged", { tags: ["long"] }, async () => {
+  const design = ADAPTER.replace("nodes: 1,", '$& diskImage: new URL("./image", import.meta.url),');
+  const folder = folderWith({ "design.mjs": design, "store.cjs": storeSource(), "store.conf": "" });
+  mkdirSync(`${folder}/image`);
+  const { err } = await mergeAround(folder, () => writeFileSync(`${folder}/image/more`, ""));
+  expect(err).toMatch(saying("merge-source-differs", { path: /.*\(diskImage\)/ }));
+});
+
+test("the sources of a model have each file that it reads, but not its secrets", { tags: ["long"] }, async () => {
+  const design = `${diskDesignSource("true")}
+    import fs from "node:fs";
+    import { createRequire } from "node:module";
+    fs.readFileSync("bytes");
+    await fs.promises.readFile("promised");
+    await fs.createReadStream("streamed").toArray();
+    createRequire(import.meta.url)("./helper.cjs");
+    fs.readFileSync("/proc/uptime");
+    fs.writeFileSync("log", String(Date.now()));`;
+  const helper = `for (const name of ["db.conf", "db-password.txt"]) require("fs").readFileSync(name, "utf8");`;
+  const folder = folderWith({ "design.mjs": design, "helper.cjs": helper, bytes: "", promised: "", streamed: "" });
+  const listSources = async (secret: string) => {
+    writeFileSync("db.conf", `password = ${secret}`);
+    writeFileSync("db-password.txt", secret);
+    const { out } = await faultline("run calm-requests --design ./design.mjs --seeds 1 --workers 1 --reporter json");
+    return (JSON.parse(out) as SuiteReport).sources ?? [];
+  };
+  const home = process.cwd();
+  process.chdir(folder);
+  try {
+    const sources = await listSources("first-secret");
+    const parts = sources.flatMap(({ part }) => part ?? []);
+    expect(parts).toEqual(["bytes", "db-password.txt", "db.conf", "promised", "streamed", "declarations"]);
+    expect(await listSources("another")).toEqual(sources);
+  } finally {
+    process.chdir(home);
+  }
+});
+
 test("a model whose environment variable has changed is another system", async () => {
   const folder = folderWith({ "design.mjs": diskDesignSource(`process.env.STORE_SYNC !== "off"`) });
   const run = `run blackouts --design ${folder}/design.mjs --seeds 1 --workers 1 --resume ${folder}/r.run`;
@@ -54,12 +108,13 @@ test("a model whose environment variable has changed is another system", async (
 }, 180_000);
 
 test("a saved run that goes differently reveals a change that no hash covers", { tags: ["long"] }, async () => {
-  const folder = folderWith({ "design.mjs": diskDesignSource(`readSetting("sync.txt") === "on"`), "sync.txt": "on" });
+  const design = diskDesignSource(`process.getBuiltinModule("fs").existsSync(new URL("sync.txt", import.meta.url))`);
+  const folder = folderWith({ "design.mjs": design, "sync.txt": "" });
   const run = `run blackouts --design ${folder}/design.mjs --seeds 1 --workers 1 --resume ${folder}/r.run`;
   const hunt = `hunt ${folder}/design.mjs --seed 1 --runs 20 --tries 0 --workers 1 --cases ${folder}/cases --resume ${folder}/r.hunt`;
   for (const command of [run, run, hunt]) expect((await faultline(command)).code).toBe(0);
   expect((await faultline(hunt)).out).toMatch(saying("hunt-resumed"));
-  writeFileSync(`${folder}/sync.txt`, "off");
+  rmSync(`${folder}/sync.txt`);
   expect((await faultline(run)).err).toMatch(saying("saved-run-differs"));
   expect((await faultline(hunt)).out).toMatch(saying("hunt-resumed-changed"));
 });

@@ -129,7 +129,10 @@ test("a primary that leads again is not said to lack its own write, and its HTTP
 });
 
 test("a story says that two nodes have led one epoch, although the adapter does not forbid it", async () => {
-  const design = primaryBackup("waits-for-none", { leads: (line) => line.startsWith("primary") && { epoch: 1 } });
+  const design = primaryBackup("waits-for-none", {
+    leads: (line) => line.startsWith("primary") && { epoch: 1 },
+    oneLeaderPerEpoch: false,
+  });
   const story = await tell(
     design,
     [ask(60, "n0", write("v1")), ask(400, "n1", READ)],

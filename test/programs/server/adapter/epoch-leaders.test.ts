@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from "vitest";
-import { warnings } from "../../../../host/warnings.ts";
-import type { ServerOptions } from "../../../../programs/server/index.ts";
+import { postgresProtocol, type ServerOptions } from "../../../../programs/server/index.ts";
+import { findIdleInvariants } from "../../../../runs/results/tested.ts";
 import { designOf, run, storeSource } from "../../node/hosted/support.ts";
 
 const LOGS_EPOCH = storeSource({ start: "console.log(process.argv[2])" });
@@ -14,26 +14,30 @@ async function lead(epochs: readonly number[], options: Partial<ServerOptions>) 
     leads: (line) => ({ epoch: Number(line) }),
     ...options,
   });
-  const { result, added } = await warnings.collect(() => run(design));
+  const { findings, tested } = await run(design);
   return {
-    broken: result.findings.filter(({ kind }) => kind === "invariant-broken").map(({ message }) => message),
-    isWarned: added.some(({ kind }) => kind === "shared-epoch"),
+    broken: findings.filter(({ kind }) => kind === "invariant-broken").map(({ message }) => message),
+    held: tested.invariants,
+    idle: findIdleInvariants(tested),
   };
 }
 
-test("two leaders in one epoch are a finding if the adapter forbids them", async () => {
-  expect(await lead([3, 3], { oneLeaderPerEpoch: true })).toMatchObject({
-    broken: [{ id: "invariant-two-primaries", params: { epoch: 3 } }],
-    isWarned: false,
-  });
+test.each([{}, { oneLeaderPerEpoch: true }])("two leaders in one epoch are a finding (%j)", async (options) => {
+  expect((await lead([3, 3], options)).broken).toMatchObject([{ id: "invariant-two-primaries", params: { epoch: 3 } }]);
 });
 
-test("without the declaration, they are only a warning", async () => {
-  expect(await lead([3, 3], {})).toEqual({ broken: [], isWarned: true });
+test("PostgreSQL's protocol allows them", async () => {
+  expect((await lead([3, 3], { oneLeaderPerEpoch: postgresProtocol.oneLeaderPerEpoch })).broken).toEqual([]);
 });
 
-test.each([true, false])("leaders of different epochs are neither (declared: %s)", async (oneLeaderPerEpoch) => {
-  expect(await lead([3, 4], { oneLeaderPerEpoch })).toEqual({ broken: [], isWarned: false });
+test("leaders of different epochs are no finding", async () => {
+  expect((await lead([3, 4], {})).broken).toEqual([]);
+});
+
+test("leaders without epochs leave the invariant untested only if the adapter declares it", async () => {
+  const leads = () => true;
+  expect(await lead([3, 3], { leads })).toEqual({ broken: [], held: 0, idle: [] });
+  expect((await lead([3, 3], { leads, oneLeaderPerEpoch: true })).idle).toEqual(["one-leader-per-epoch"]);
 });
 
 test("the declaration needs leads", () => {

@@ -237,3 +237,10 @@ test("a function for the arguments gets the usual value of a declared setting", 
   await run({}, { settings: { tableBytes: { usual: 4_096, extremes: [1] } }, args });
   expect(seen).toEqual([4_096]);
 });
+
+test("two nodes that report one epoch as leaders are a finding, unless the design allows that", SLOW, async () => {
+  const start = send("faultline", { type: "report", role: "leader", epoch: 7 });
+  const listKinds = async (options: WasiOptions) => (await run({ start }, options)).findings.map(({ kind }) => kind);
+  expect(await listKinds({ nodes: 2 })).toContain("invariant-broken");
+  expect(await listKinds({ nodes: 2, oneLeaderPerEpoch: false })).not.toContain("invariant-broken");
+});
