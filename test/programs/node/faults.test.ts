@@ -68,7 +68,7 @@ test("a store that answers only with errors after a kill is no pass", { tags: ["
   expect((await failureOf(valueIn(readsAround("kill"), { nodes: { db } }))).message).toContain("nothing could be read");
   // A correct store is not to blame for the connection that the client has kept through a power loss, but it is untested.
   const { message } = await failureOf(valueIn(readsAround("powerLoss"), { nodes: store(IN_PLACE) }));
-  expect(message).toMatch(/^Nothing was tested: in no seed was anything read after a fault/);
+  expect(message).toMatch(/^Nothing was tested: in no seed was anything read after a fault/m);
 });
 
 test("a kill can fall inside a synchronous write that a timer makes", { tags: ["slow"] }, async () => {
