@@ -5,7 +5,7 @@ import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import type { Story } from "../explain/story/story.ts";
 import { UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
 import { sumLedger, type LedgerRow } from "../runs/results/ledger.ts";
-import { needsControls, separateControls } from "./hunt-ledger.ts";
+import { listOwedControls, needsControls, separateControls } from "./hunt-ledger.ts";
 import type { HuntPart } from "./hunt-part.ts";
 import type { HuntState } from "./hunt-state.ts";
 import { tryAloneFirst } from "./lone-node.ts";
@@ -135,7 +135,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const failed = search.decisive !== undefined && isUnjudged(search.decisive) ? search.decisive : undefined;
   const mayPass = found.length === 0 && failed === undefined;
   const ledger = mayPass
-    ? sumLedger([...(request.ledger ?? []), ...search.controls, ...(plans?.listOwed(search) ?? [])])
+    ? sumLedger([...(request.ledger ?? []), ...listOwedControls(search), ...(plans?.listOwed(search) ?? [])])
     : [];
   const summary = search.summarize(ledger);
   const attempt = failed ?? found[0]?.attempt ?? search.undecided;

@@ -1,4 +1,6 @@
 /** What a hunt owes before it may pass: its positive controls, the basic kinds of failures, and what an adapter asks for. */
+import { CONTROLS, type Control } from "../runs/controls/controls.ts";
+import type { Harm } from "../runs/judge/data-outcome.ts";
 import { ENOUGH_PLANNED } from "../runs/results/agreement.ts";
 import type { LedgerRow } from "../runs/results/ledger.ts";
 import type { Counts } from "../runs/results/tally.ts";
@@ -20,6 +22,12 @@ import type { Attempt, Search, SearchSummary } from "./search.ts";
 const BASIC_FAULTS: readonly FaultKind[] = ["kill", "power-loss"];
 const BASIC_FAULTS_OF_CLUSTER: readonly FaultKind[] = [...BASIC_FAULTS, "partition"];
 
+const HARM_OF_CONTROL: Readonly<Record<Control, Harm>> = {
+  "lost-write": "lost-writes",
+  "dropped-write": "lost-writes",
+  "stale-read": "stale-reads",
+};
+
 interface ScheduledHunt {
   readonly design: Topology;
   readonly survey: DesignSurvey;
@@ -37,6 +45,16 @@ export function separateControls(run: SearchedRun): Pick<Attempt, "run" | "contr
   if (run.tested?.ledger === undefined) return { run };
   const { ledger: controls, ...tested } = run.tested;
   return { run: { ...run, tested }, controls };
+}
+
+/**
+ * Only a run that passes gets a control, and a known bug may leave no such run with a crash. The checks have then caught
+ * that harm in earnest, so its control is not owed.
+ */
+export function listOwedControls(search: Search): LedgerRow[] {
+  const harms = search.summarize().entries.flatMap(({ data }) => data?.harms ?? []);
+  const seen = CONTROLS.filter((name) => harms.some(({ harm, allowed }) => !allowed && harm === HARM_OF_CONTROL[name]));
+  return search.controls.filter(({ name, done }) => done || !seen.some((each) => each === name));
 }
 
 export function listOwedFailures({ design, survey, schedule, seed }: ScheduledHunt, search: Search): LedgerRow[] {

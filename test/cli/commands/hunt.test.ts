@@ -115,7 +115,7 @@ test(
     ]);
     const known = findings.map((each) => each.case).join(" ");
     const again = await answer(`hunt ${home}/edited/places.mjs ${limits} --known ${known} --cases ${home}/places`);
-    expect(JSON.parse(again.out)).toMatchObject({ verdict: "nothing-new" });
+    expect(JSON.parse(again.out)).toMatchObject({ findings: [], known: findings.map((each) => ({ case: each.case })) });
   },
 );
 
