@@ -21,7 +21,7 @@ const ENVIRONMENT = {
 };
 
 /** A hunt or a suite prints its progress every 30 seconds if its output is no terminal, so only a slow machine shows these lines. */
-const PROGRESS_LINE = /^ {2}\d.*(?:Ctrl-C stops and reports|smallest so far: .*|seeds\/s, .* left)\n/gm;
+const PROGRESS_LINE = /^ {2}\d.*(?:Ctrl-C stops(?: and reports)?|smallest so far: .*|seeds\/s, .* left)\n/gm;
 
 /**
  * @typedef {object} Reader
