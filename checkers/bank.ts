@@ -1,6 +1,7 @@
 import { partitionPoint } from "../host/partition-point.ts";
 import { describeKey, describeValue } from "./support/describe-value.ts";
 import { HistoryError, type HistoryValue, type Operation } from "./history.ts";
+import { explainHuge, isHugeInteger } from "./support/huge-integers.ts";
 import { identityOf, isList, type Identity } from "./support/identity.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "./support/violation-log.ts";
 import { msg } from "../host/text/translatable.ts";
@@ -92,10 +93,17 @@ export function checkBank(operations: readonly Operation[], options: BankOptions
 
 type Balance = readonly [account: HistoryValue, balance: number | null];
 
-function balancesOf(value: HistoryValue, entry: number): Balance[] {
+/** @throws HistoryError for the entry if the value does not have the form of a read */
+export function balancesOf(value: HistoryValue, entry: number): Balance[] {
   if (typeof value !== "object" || value === null) {
     throw new HistoryError(entry, msg`${JSON.stringify(value)} does not contain account balances`);
   }
+  const huge = explainHuge(
+    Object.values(value)
+      .map((held) => (isList(held) ? held[1] : held))
+      .find(isHugeInteger),
+  );
+  if (huge !== undefined) throw new HistoryError(entry, huge);
   if (isList(value) && value.every((balance) => balance === null || typeof balance === "number")) {
     return value.map((balance, account): Balance => [String(account), balance]);
   }

@@ -1,15 +1,32 @@
 import { checkKeys } from "../host/check-keys.ts";
 import { checkBank } from "./bank.ts";
 import { checkCausal, type CausalModel } from "./causal/causal.ts";
+import type { Control } from "./controls/control.ts";
+import {
+  ABORTED_READ,
+  LOST_BEFORE_RESULTS,
+  LOST_INITIAL_VALUE,
+  LOST_MESSAGES,
+  LOST_WRITES,
+} from "./controls/lost-writes.ts";
+import {
+  CIRCULAR_READS,
+  DUPLICATE_ID,
+  HALF_TRANSFER,
+  LONG_FORK,
+  MISSING_PREDECESSOR,
+  SWAPPED_RESULTS,
+  TWO_HOLDERS,
+} from "./controls/wrong-answers.ts";
 import { checkCounter } from "./counter.ts";
 import { checkEventualCounter } from "./workloads/eventual-counter.ts";
 import { byKey, HistoryError, type HistoryValue, type Operation } from "./history.ts";
-import { foundNothing, polledNothing, tooFew } from "./results/evidence.ts";
+import { countPolled, countReadBack, type Contents, type ReadBack } from "./results/read-back.ts";
+import type { Evidence } from "./results/require-evidence.ts";
 import { checkKafka } from "./kafka/kafka.ts";
 import { checkLinearizable } from "./linearizability/check-linearizable.ts";
 import type { LinearizabilityModel } from "./linearizability/model.ts";
 import { checkLongFork } from "./long-fork.ts";
-import type { Message } from "../host/text/message.ts";
 import { OptionError } from "./support/option-error.ts";
 import { checkOrigins } from "./causal/read-origins.ts";
 import type { ResultOptions } from "./results/judge-results.ts";
@@ -26,12 +43,12 @@ import {
 import { checkEachModel } from "./transactions/each-model.ts";
 import { checkListAppend } from "./transactions/list-append.ts";
 import { checkRwRegister } from "./transactions/rw-register.ts";
-import { checkTotalQueue } from "./total-queue.ts";
+import { checkTotalQueue, drainsAsDequeues } from "./total-queue.ts";
 import { checkUniqueIds } from "./unique-ids.ts";
 import { resultOf, type CheckResult } from "./verdict.ts";
 import type { CountedResult } from "./support/violation-log.ts";
 import { checkComments, checkSequential } from "./visibility.ts";
-import { checkSimulatedHistory } from "./workloads/simulated-history.ts";
+import { checkSimulatedHistory, countSimulatedReadBack } from "./workloads/simulated-history.ts";
 
 /** Options for checking a history. Each model lists the options it supports; all support `results`. */
 export interface CheckOptions extends Pick<ResultOptions, "results"> {
@@ -55,12 +72,24 @@ export interface CheckOptions extends Pick<ResultOptions, "results"> {
 }
 
 /** A verdict with the number of violations of each kind; `violations` may hold only some of them. */
-export interface CountedCheckResult extends CheckResult {
+export interface CountedCheckResult extends CheckResult, Evidence {
   readonly count: number;
   /** The given consistency models that the history violates; undefined if there was only one to satisfy. */
   readonly brokenModels?: readonly ConsistencyModel[] | undefined;
   /** The number of changes whose results were left out of a valid verdict; undefined if there are none. */
   readonly ignoredResults?: number | undefined;
+  /** How often the history shows each anomaly that the model allows; undefined if it shows none. */
+  readonly allowed?: Allowed | undefined;
+}
+
+/** The anomalies that a model counts, although it allows them. */
+export interface Allowed {
+  /** Values that came out of a queue more often than they went in. */
+  readonly duplicates?: number;
+  /** Elements of a set that a read missed for a while. */
+  readonly staleElements?: number;
+  /** Reads that may return anything, because they are not marked as final. */
+  readonly unjudgedReads?: number;
 }
 
 /** A way to check a history, under the name that its users know. */
@@ -71,19 +100,22 @@ export interface HistoryModel {
   /** The supported functions, named as in Jepsen. */
   readonly functions: readonly string[];
   /**
-   * The functions of which at least one must complete as ok, because the others alone prove nothing. A transaction that
-   * reads counts as a read. Default: any function will do.
+   * The functions that show what the store holds. A transaction that reads counts as a read. Default: all functions.
    */
   readonly evidence?: readonly string[];
-  /**
-   * Returns a reason if the ok operations of the `evidence` functions still prove nothing, as when all reads are empty.
-   */
-  readonly lacks?: (evidence: readonly Operation[], options: CheckOptions) => Message | undefined;
+  /** The positive controls, of which one must be caught. Default: a copy that has lost its acknowledged writes. */
+  readonly controls?: readonly [Control, ...Control[]];
+  /** Counts the acknowledged writes that were read back, if a read shows single writes. */
+  readonly countReadBack?: (operations: readonly Operation[]) => ReadBack | undefined;
+  /** Whether the model takes values of the form [key, value] as they are. Default: false. */
+  readonly takesPairs?: boolean;
   /** Whether the model needs to know which operations are of one process. Default: false. */
   readonly needsProcesses?: boolean;
   /** The supported options. */
   readonly options: readonly (keyof CheckOptions)[];
   /**
+   * Looks for violations. Use `judge` for a verdict, because a history without a violation may still prove nothing.
+   *
    * @throws HistoryError or ModelError if the value of an operation does not fit the model
    * @throws OptionError if an option has an invalid value
    * @throws BoundError if the history is too large to check
@@ -91,14 +123,19 @@ export interface HistoryModel {
   check(
     operations: readonly Operation[],
     options: CheckOptions,
-  ): CheckResult & { readonly counts?: Counts } & Pick<CountedCheckResult, "brokenModels">;
+  ): CheckResult & { readonly counts?: Counts } & Pick<CountedCheckResult, "brokenModels" | "allowed">;
 }
 
 /** The number of violations of each kind. */
 type Counts = Readonly<Record<string, number>>;
 
 /** The functions that show what an object holds. Without them, any history of a sequential object is valid. */
-const OBSERVING = ["read", "get", "cas", "scan", "dequeue", "pop", "acquire"];
+const OBSERVING = ["read", "get", "cas", "scan", "dequeue", "pop", "drain", "acquire"];
+
+/** Returns the field of a model whose reads return what was written. */
+const reading = (contents: Contents): Pick<HistoryModel, "countReadBack"> => ({
+  countReadBack: (operations) => countReadBack(operations, contents),
+});
 
 const linearizable = (name: LinearizabilityModel, summary: string, ...functions: string[]): HistoryModel => ({
   name,
@@ -109,13 +146,28 @@ const linearizable = (name: LinearizabilityModel, summary: string, ...functions:
   check: (operations, { init, steps }) => checkLinearizable(scansAsReads(operations), name, { init, steps }),
 });
 
+/** Returns a linearizable model whose reads return single values. */
+const ofValues = (...definition: Parameters<typeof linearizable>): HistoryModel => ({
+  ...linearizable(...definition),
+  ...reading("value"),
+});
+
+/** Returns such a model of registers, whose changes may return what they have replaced. */
+const ofRegisters = (...definition: Parameters<typeof linearizable>): HistoryModel => ({
+  ...ofValues(...definition),
+  controls: [LOST_WRITES, LOST_BEFORE_RESULTS, LOST_INITIAL_VALUE],
+});
+
 const eventualCounter = (name: string, summary: string, grows: boolean): HistoryModel => ({
   name,
   summary,
   functions: ["add", "read"],
   evidence: ["read"],
   options: [],
-  check: (operations) => checkEventualCounter(operations, { grows }),
+  check(operations) {
+    const unjudged = operations.filter(({ f, outcome, final }) => f === "read" && outcome === "ok" && final !== true);
+    return { ...checkEventualCounter(operations, { grows }), allowed: { unjudgedReads: unjudged.length } };
+  },
 });
 
 /** The name of the model that checks the histories of Faultline's own simulated runs. */
@@ -124,6 +176,7 @@ export const SIMULATED_MODEL = "faultline";
 const transactions = (
   name: string,
   summary: string,
+  contents: Contents,
   options: readonly (keyof CheckOptions)[],
   check: (same: readonly Operation[], model: ConsistencyModel, options: CheckOptions) => CountedResult,
 ): HistoryModel => ({
@@ -131,6 +184,8 @@ const transactions = (
   summary,
   functions: ["txn"],
   evidence: ["read"],
+  ...reading(contents),
+  controls: [LOST_WRITES, CIRCULAR_READS],
   options: ["consistency", ...options],
   check(operations, given) {
     const { consistency = "strict-serializable" } = given;
@@ -149,6 +204,7 @@ const causal = (name: string, model: CausalModel, summary: string): HistoryModel
   summary,
   functions: ["read", "write", "delete"],
   evidence: ["read"],
+  ...reading("value"),
   needsProcesses: true,
   options: ["init"],
   check: (operations, { init }) => {
@@ -162,6 +218,7 @@ const sessions = (name: string, guarantees: readonly SessionGuarantee[], summary
   summary,
   functions: ["read", "write", "delete"],
   evidence: ["read"],
+  ...reading("value"),
   needsProcesses: true,
   options: ["init"],
   check: (operations, { init }) => {
@@ -174,32 +231,35 @@ const sessions = (name: string, guarantees: readonly SessionGuarantee[], summary
 });
 
 const MODELS: readonly HistoryModel[] = [
-  linearizable("register", "a register that is read and written", "read", "write"),
-  linearizable("cas-register", "a register with compare-and-set, [from to]", "read", "write", "cas", "delete", "scan"),
+  ofRegisters("register", "a register that is read and written", "read", "write"),
+  ofRegisters("cas-register", "a register with compare-and-set, [from to]", "read", "write", "cas", "delete", "scan"),
   {
     ...linearizable("multi-register", "registers read and written together", "txn", "read", "write"),
-    lacks: foundNothing,
+    ...reading("entries"),
   },
-  linearizable("kv", "a key-value store", "get", "put", "append", "delete", "read", "write", "cas", "scan"),
-  linearizable("set", "a set that is added to and read whole", "add", "read"),
+  ofRegisters("kv", "a key-value store", "get", "put", "append", "delete", "read", "write", "cas", "scan"),
+  { ...linearizable("set", "a set that is added to and read whole", "add", "read"), ...reading("elements") },
   {
     ...linearizable("counter", "a counter", "add", "increment", "decrement", "read"),
+    controls: [LOST_WRITES, SWAPPED_RESULTS],
     check: (operations, { init, steps }) => checkCounter(operations, { init, steps }),
   },
   eventualCounter("g-counter", "Maelstrom's growing counter: final reads return the sum of all adds", true),
   eventualCounter("pn-counter", "the same for a counter that may also shrink", false),
-  linearizable("queue", "a queue, first in, first out", "enqueue", "dequeue"),
-  linearizable("unordered-queue", "a queue that returns its elements in any order", "enqueue", "dequeue"),
-  linearizable("stack", "a stack, last in, first out", "push", "pop"),
-  linearizable("mutex", "a mutex", "acquire", "release"),
+  ofValues("queue", "a queue, first in, first out", "enqueue", "dequeue"),
+  {
+    ...ofValues("unordered-queue", "a queue that returns its elements in any order", "enqueue", "dequeue", "drain"),
+    check: (operations, { init, steps }) =>
+      checkLinearizable(drainsAsDequeues(operations, init), "unordered-queue", { init, steps }),
+  },
+  ofValues("stack", "a stack, last in, first out", "push", "pop"),
+  { ...linearizable("mutex", "a mutex", "acquire", "release"), controls: [TWO_HOLDERS] },
   {
     name: "bank",
     summary: "transfers between accounts: every read finds the same total",
     functions: ["read", "transfer"],
     evidence: ["read"],
-    // If no total is given, the first read defines the total, so at least two reads are needed.
-    lacks: (reads, { init, total }) =>
-      foundNothing(reads) ?? ((init ?? total) === undefined ? tooFew(reads) : undefined),
+    controls: [HALF_TRANSFER],
     options: ["init", "total", "negativeBalances"],
     check: (operations, { init, total, negativeBalances }) => {
       if (init !== undefined) requireBalances(init);
@@ -208,19 +268,23 @@ const MODELS: readonly HistoryModel[] = [
   },
   {
     name: "total-queue",
-    summary: "a queue that is emptied at the end: what went in came out",
+    summary: "a queue that is emptied at the end: what went in came out, perhaps twice",
     functions: ["enqueue", "dequeue", "drain"],
     evidence: ["dequeue", "drain"],
-    lacks: foundNothing,
+    ...reading("value"),
     options: [],
-    check: (operations) => checkTotalQueue(operations),
+    check(operations) {
+      const result = checkTotalQueue(operations);
+      return { ...result, allowed: { duplicates: result.duplicated } };
+    },
   },
   {
     name: "kafka",
     summary: "a log in partitions: messages keep their offsets, and none is lost",
     functions: ["send", "poll", "txn", "subscribe", "assign", "crash", "debug-topic-partitions"],
     evidence: ["poll", "txn"],
-    lacks: polledNothing,
+    controls: [LOST_MESSAGES],
+    countReadBack: countPolled,
     options: [],
     check: (operations) => checkKafka(operations),
   },
@@ -228,7 +292,7 @@ const MODELS: readonly HistoryModel[] = [
     name: "unique-ids",
     summary: "a generator of ids: none is handed out twice",
     functions: ["generate"],
-    lacks: tooFew,
+    controls: [DUPLICATE_ID],
     options: [],
     check: (operations) => checkUniqueIds(operations),
   },
@@ -237,24 +301,29 @@ const MODELS: readonly HistoryModel[] = [
     summary: "each element of a set, from its add through every read: none is lost",
     functions: ["add", "read"],
     evidence: ["read"],
+    ...reading("elements"),
     options: ["linearizable"],
-    check: (operations, { linearizable: fresh }) => checkSetFull(operations, { linearizable: fresh }),
+    check(operations, { linearizable: fresh }) {
+      const result = checkSetFull(operations, { linearizable: fresh });
+      return { ...result, allowed: { staleElements: fresh === true ? 0 : result.stale.length } };
+    },
   },
   {
     name: "comments",
     summary: "a read that returns a write returns all that completed before it, too",
     functions: ["write", "read"],
     evidence: ["read"],
-    lacks: foundNothing,
+    ...reading("elements"),
     options: [],
     check: (operations) => checkComments(operations),
   },
   {
     name: "sequential",
     summary: "a read that returns a write of a process also returns its earlier ones",
-    functions: ["write", "read"],
+    functions: ["write", "add", "read"],
     evidence: ["read"],
-    lacks: foundNothing,
+    controls: [MISSING_PREDECESSOR],
+    takesPairs: true,
     options: [],
     check: (operations) => checkSequential(operations),
   },
@@ -263,23 +332,31 @@ const MODELS: readonly HistoryModel[] = [
     summary: "reads of several keys see writes in one order",
     functions: ["read", "write", "txn"],
     evidence: ["read"],
-    lacks: foundNothing,
+    controls: [LONG_FORK],
     options: ["groupSize"],
     check: (operations, { groupSize }) => checkLongFork(operations, { groupSize }),
   },
-  transactions("list-append", "transactions that append to lists and read them, in Elle's way", [], (same, model) =>
-    checkListAppend(same, { model }),
+  transactions(
+    "list-append",
+    "transactions that append to lists and read them, in Elle's way",
+    "elements",
+    [],
+    (same, model) => checkListAppend(same, { model }),
   ),
   transactions(
     "rw-register",
     "transactions that write and read registers, in Elle's way",
+    "value",
     ["init"],
     (same, model, { init }) => checkRwRegister(same, { model, initial: init }),
   ),
   causal("causal", "causal-consistency", "causal consistency of registers, each value written once"),
   causal("causal-memory", "causal-memory", "causal memory: moreover, each session saw all in one order"),
   causal("causal-convergence", "causal-convergence", "causal convergence: moreover, concurrent writes end alike"),
-  sessions("read-your-writes", ["read-your-writes"], "a session reads what it wrote, or newer"),
+  {
+    ...sessions("read-your-writes", ["read-your-writes"], "a session reads what it wrote, or newer"),
+    controls: [LOST_WRITES, ABORTED_READ],
+  },
   sessions("monotonic-reads", ["monotonic-reads"], "a session reads nothing older than it has read"),
   sessions("monotonic-writes", ["monotonic-writes"], "all see the writes of a session in its order"),
   sessions("writes-follow-reads", ["writes-follow-reads"], "a write is seen after what its session had read"),
@@ -289,6 +366,7 @@ const MODELS: readonly HistoryModel[] = [
     summary: "linearizable: all workloads in a file of replay --history",
     functions: ["read", "write", "delete", "cas", "scan", "add", "deposit", "transfer", "txn"],
     evidence: ["read", "cas", "scan"],
+    countReadBack: countSimulatedReadBack,
     options: ["steps"],
     check: (operations, { steps }) => checkSimulatedHistory(operations, steps),
   },

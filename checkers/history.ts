@@ -1,3 +1,5 @@
+import { answersOther, isStep } from "./answered-question.ts";
+import { explainHuge } from "./support/huge-integers.ts";
 import { identityOf, isList } from "./support/identity.ts";
 import { inEnglish, msg, type Translatable } from "../host/text/translatable.ts";
 import type { ListPrefix } from "./support/shared-prefixes.ts";
@@ -120,7 +122,7 @@ export interface OperationStore {
 class PlainOperations implements OperationStore {
   readonly operations: Operation[] = [];
 
-  invoke({ process, f, key, value, time }: HistoryEntry, at: number): void {
+  invoke({ process, f, key, value, time, final }: HistoryEntry, at: number): void {
     this.operations.push({
       index: this.operations.length,
       process,
@@ -136,6 +138,7 @@ class PlainOperations implements OperationStore {
       error: undefined,
       node: undefined,
       position: undefined,
+      ...resultFields({ final }),
     });
   }
 
@@ -152,7 +155,7 @@ class PlainOperations implements OperationStore {
       error,
       node,
       position,
-      ...resultFields(entry),
+      ...resultFields({ result: entry.result, final: entry.final ?? invocation.final }),
     };
   }
 }
@@ -240,16 +243,24 @@ export class OperationJoiner {
     if (invocation.f !== f) {
       throw new HistoryError(at, msg`process ${process} completes ${f}, but invoked ${invocation.f}`);
     }
-    if (this.refuseReplies && type === "ok" && entry.key !== undefined && entry.key !== invocation.key) {
+    if (type === "ok" && entry.key !== undefined && entry.key !== invocation.key) {
       throw new HistoryError(
         at,
         msg`process ${process} completes ${f} of key ${entry.key}, but invoked it for ${invocation.key === undefined ? msg`no key` : msg`key ${invocation.key}`}`,
       );
     }
+    const { input } = invocation;
+    if (type === "ok" && value !== undefined && value !== null && answersOther(f, input, value)) {
+      throw new HistoryError(
+        at,
+        msg`the ok of ${f} has the value ${JSON.stringify(value)}, which does not answer its invocation ${JSON.stringify(input)}: repeat each step and key, with the results filled in`,
+      );
+    }
     if (this.refuseReplies && type === "ok" && repliesInstead(invocation, value)) {
       throw new HistoryError(
         at,
-        msg`the ok of ${f} has the value ${JSON.stringify(value)}, but its invocation has ${JSON.stringify(invocation.input ?? null)}: repeat the value or leave it out`,
+        (COUNTING.has(f) ? explainHuge(value) : undefined) ??
+          msg`the ok of ${f} has the value ${JSON.stringify(value)}, but its invocation has ${JSON.stringify(invocation.input ?? null)}: repeat the value or leave it out`,
       );
     }
     if (this.refuseReplies && type === "ok" && entry.key === undefined && asksForKey(invocation, value)) {
@@ -269,9 +280,6 @@ const WRITING: ReadonlySet<string> = new Set(["write", "put", "append", "add", "
 /** Functions that change a counter. Their completion may have the number that the store returned. */
 export const COUNTING: ReadonlySet<string> = new Set(["increment", "decrement"]);
 
-/** The steps of a transaction that write. */
-const WRITING_STEPS: ReadonlySet<unknown> = new Set(["w", "write", "append"]);
-
 /**
  * Returns whether a read was invoked with its key in the place of the value. Otherwise, the operations on all keys
  * would be checked as one object. Zero and empty text can be what a recorder writes for no value.
@@ -290,23 +298,11 @@ function repliesInstead(invocation: Operation, value: HistoryValue | undefined):
   if ((value ?? null) === null) return false;
   const { f } = invocation;
   if (COUNTING.has(f)) return typeof value !== "number";
-  if (f !== "txn" && !WRITING.has(f)) return false;
+  if (!WRITING.has(f)) return false;
   const { input = null } = invocation;
-  if (input === null) return false;
-  // The completion of a transaction fills in what it read.
-  if (isList(input) && isList(input[0])) return !isList(value) || writesOther(input, value);
-  return f !== "txn" && identityOf(value) !== identityOf(input);
-}
-
-/** Returns whether the completion of a transaction writes other keys or values than its invocation. */
-function writesOther(input: readonly HistoryValue[], value: readonly HistoryValue[]): boolean {
-  if (value.length !== input.length) return true;
-  return input.some((asked, at) => {
-    if (!isList(asked) || !WRITING_STEPS.has(asked[0])) return false;
-    const done = value[at];
-    if (!isList(done)) return true;
-    return asked.some((part, place) => part !== done[place] && identityOf(part) !== identityOf(done[place]));
-  });
+  // Some recorders name a transaction by its writes, and its completion fills in what it read.
+  if (isList(input) && input.some(isStep)) return answersOther("txn", input, value ?? null);
+  return input !== null && identityOf(value) !== identityOf(input);
 }
 
 /**

@@ -4,11 +4,15 @@ import { models, SIMULATED_MODEL, type CheckOptions, type CountedCheckResult, ty
 import { returnsCounts } from "./counter.ts";
 import { HistoryError, plainOperation, type Operation } from "./history.ts";
 import { judgeResults } from "./results/judge-results.ts";
+import type { Row } from "./results/ledger.ts";
+import { observes, requireEvidence } from "./results/require-evidence.ts";
 import { refuseSimilarKeys } from "./support/same-but-for-type.ts";
-import { isTransaction, microOperationsOf } from "./transactions/micro-operation.ts";
+import { isTransaction } from "./transactions/micro-operation.ts";
+import type { CheckResult } from "./verdict.ts";
 
 /**
- * Checks a history against a model.
+ * Checks a history against a model. A history without a violation is valid only if the model rejects a tampered copy of
+ * it, and if its final reads have succeeded. Otherwise the verdict is unknown.
  *
  * @throws HistoryError or ModelError if the model does not support an operation, or its value does not fit the model
  * @throws OptionError if an option has an invalid value
@@ -23,11 +27,34 @@ export function judge(
   const foreign = known.find(({ f }) => !model.functions.includes(f));
   if (foreign !== undefined) throw new HistoryError(foreign.start, unsupported(model, foreign.f, known));
   if (model.functions.includes("txn")) refuseSimilarKeys(known);
-  const result = model.check(known, options);
-  if (result.verdict === "valid") return provenValid(model, known, options, result.brokenModels);
-  const { verdict, violations, unknown, counts, brokenModels } = result;
+  const { verdict, violations, unknown, counts, brokenModels, allowed } = model.check(known, options);
+  const seen = Object.entries(allowed ?? {}).filter(([, count]) => count > 0);
+  const details = { brokenModels, allowed: seen.length === 0 ? undefined : Object.fromEntries(seen) };
+  if (verdict === "valid") return { ...judgeWithoutViolation(model, known, options), ...details };
   const count = counts === undefined ? violations.length : Object.values(counts).reduce((sum, some) => sum + some, 0);
-  return { verdict, violations, unknown, count, brokenModels };
+  return { verdict, violations, unknown, count, ...details };
+}
+
+/** Judges a history in which the model has found no violation. The values that writes returned may still show one. */
+function judgeWithoutViolation(
+  model: HistoryModel,
+  operations: readonly Operation[],
+  options: CheckOptions,
+): CountedCheckResult {
+  const { judged, ignored, ...result } = judgeResults(model.name, operations, options);
+  const found = { ...result, count: result.violations.length, ignoredResults: ignored || undefined };
+  if (result.verdict !== "valid") return found;
+  const checkCopy = (copy: readonly Operation[]): CheckResult => {
+    const ofModel = model.check(copy, options);
+    if (!judged || ofModel.verdict !== "valid") return ofModel;
+    return judgeResults(model.name, copy, { ...options, results: "check" });
+  };
+  const named: Row[] = [];
+  if (options.results === "check") {
+    const done = returnsCounts(operations) || operations.some(({ result: returned }) => returned !== undefined);
+    named.push({ kind: "setting", name: "results", done });
+  }
+  return { ...found, ...requireEvidence(model, operations, checkCopy, named) };
 }
 
 /** Says that a model lacks a function, and which models have all functions of the history. */
@@ -74,41 +101,7 @@ function asTransactions(operations: readonly Operation[]): readonly Operation[] 
   );
 }
 
-/** Returns whether an operation is a transaction with a step that reads. */
-function readsInSteps(operation: Operation): boolean {
-  return operation.f === "txn" && microOperationsOf(operation).some(({ f }) => f === "read");
-}
-
 /** Returns whether an operation shows what the store holds, if it succeeds. */
 export function isEvidence(model: HistoryModel, operation: Operation): boolean {
-  const { evidence } = model;
-  if (evidence === undefined || evidence.includes(nameIn(model, operation.f))) return true;
-  return evidence.includes("read") && readsInSteps(operation);
-}
-
-/**
- * Returns the final verdict for a history in which the model found no violation. The values that writes returned may
- * still show a violation. If no operation counts as evidence, the verdict is unknown, because a test that never reached
- * the store must not pass.
- */
-function provenValid(
-  model: HistoryModel,
-  operations: readonly Operation[],
-  options: CheckOptions,
-  brokenModels: CountedCheckResult["brokenModels"],
-): CountedCheckResult {
-  const { name, evidence, lacks } = model;
-  const { judged, ignored, ...result } = judgeResults(name, operations, options);
-  const found = { ...result, count: result.violations.length, brokenModels, ignoredResults: ignored || undefined };
-  if (judged || (name === "counter" && returnsCounts(operations))) return found;
-  const counts = (operation: Operation): boolean => operation.outcome === "ok" && isEvidence(model, operation);
-  if (operations.some(counts)) {
-    const lacking = lacks?.(operations.filter(counts), options);
-    return lacking === undefined ? found : { ...found, verdict: "unknown", unknown: lacking };
-  }
-  const unknown =
-    evidence !== undefined && operations.some(({ outcome }) => outcome === "ok")
-      ? { id: "check-no-evidence-of", params: { functions: evidence.join(", ") } }
-      : { id: "check-no-evidence", params: {} };
-  return { ...found, verdict: "unknown", unknown };
+  return observes(model, { ...plainOperation(operation), f: nameIn(model, operation.f) });
 }

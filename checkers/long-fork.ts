@@ -172,7 +172,8 @@ function addUnrecorded(writes: Map<Identity, Write>, reads: readonly Read[]): vo
   }
 }
 
-function stepsOf(operation: Operation): MicroOperation[] {
+/** Returns the steps of a read or write in any of its forms. */
+export function stepsOf(operation: Operation): MicroOperation[] {
   const { f, key, value } = operation;
   if (f === "write" && key !== undefined && !isList(value)) return [{ f, key, value: value ?? null }];
   if (isList(value)) return microOperationsOf(operation);

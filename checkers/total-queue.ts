@@ -1,5 +1,5 @@
 import { describeKey, describeValue } from "./support/describe-value.ts";
-import { byKey, HistoryError, type HistoryValue, type Operation } from "./history.ts";
+import { byKey, HistoryError, plainOperation, type HistoryValue, type Operation } from "./history.ts";
 import { identityOf, isList, type Identity } from "./support/identity.ts";
 import type { Message } from "../host/text/message.ts";
 import { refuseOtherType } from "./support/same-but-for-type.ts";
@@ -107,6 +107,28 @@ function recordsOf(operations: readonly Operation[]): { records: Iterable<ValueR
     if (dequeued[0] !== undefined) refuseOtherType(dequeued[0], identity, enqueued);
   }
   return { records: records.values(), unanswered };
+}
+
+/**
+ * Replaces each drain by dequeues with the drain's index and times: one for each value that it returned, and one that
+ * found the queue empty. A drain without an answer may have taken every value that no other operation returned.
+ *
+ * @param init the values with which the queue began
+ */
+export function drainsAsDequeues(operations: readonly Operation[], init: HistoryValue = []): readonly Operation[] {
+  if (!operations.some(({ f }) => f === "drain")) return operations;
+  const countLeft = (key: string | undefined): number => {
+    const records = [...recordsOf(operations.filter((other) => other.key === key)).records];
+    const left = records.reduce((sum, { attempts, dequeued }) => sum + attempts - dequeued.length, 0);
+    return Math.max(0, left + (isList(init) ? init.length : 0));
+  };
+  return operations.flatMap((operation) => {
+    const { f, key, outcome } = operation;
+    if (f !== "drain") return [operation];
+    if (outcome === "fail") return [];
+    const values = outcome === "ok" ? [...drained(operation), null] : Array<null>(countLeft(key)).fill(null);
+    return values.map((value) => ({ ...plainOperation(operation), f: "dequeue", value }));
+  });
 }
 
 function drained({ value = null, end }: Operation): readonly HistoryValue[] {

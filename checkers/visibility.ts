@@ -81,9 +81,7 @@ export function checkSequential(operations: readonly Operation[], options: Repor
   const log = new ViolationLog(options);
   for (const read of operations) {
     if (read.f !== "read" || read.outcome !== "ok") continue;
-    const value = listOf(read);
-    const [, second] = value;
-    const results = value.length === 2 && isList(second) ? second : value;
+    const results = sequenceOf(read);
     const first = results.findIndex((result) => result !== null);
     const missing = first === -1 ? -1 : results.indexOf(null, first);
     if (missing === -1) continue;
@@ -102,6 +100,13 @@ export function checkSequential(operations: readonly Operation[], options: Repor
     }));
   }
   return log.result();
+}
+
+/** Returns what a read of the sequential workload found, the newest key first. */
+export function sequenceOf(read: Operation): readonly HistoryValue[] {
+  const value = listOf(read);
+  const [, second] = value;
+  return value.length === 2 && isList(second) ? second : value;
 }
 
 function listOf(read: Operation): readonly HistoryValue[] {

@@ -1,10 +1,11 @@
-import type { CheckOptions } from "../checkers/catalogue.ts";
+import type { Allowed, CheckOptions } from "../checkers/catalogue.ts";
 import type { CycleStep } from "../checkers/cycle.ts";
 import type { HistoryFormat } from "../checkers/formats/history-format.ts";
 import type { ParsedHistory } from "../checkers/formats/history-reader.ts";
 import type { HistoryHarm } from "../checkers/harms.ts";
 import type { HistoryValue } from "../checkers/history.ts";
 import type { Message } from "../host/text/message.ts";
+import type { Evidence } from "../checkers/results/require-evidence.ts";
 import type { CheckResult } from "../checkers/verdict.ts";
 import type { Text } from "./usage-error.ts";
 
@@ -59,7 +60,7 @@ export interface WitnessedHarm extends Omit<HistoryHarm, "operations"> {
 }
 
 /** The result for a history that could be read. */
-export interface HistoryJudgement {
+export interface HistoryJudgement extends Evidence {
   readonly format: HistoryFormat;
   readonly operations: number;
   /** The number of operations that completed as ok. */
@@ -95,6 +96,8 @@ export interface HistoryJudgement {
   readonly possibleKey: string | undefined;
   readonly verdict: CheckResult["verdict"];
   readonly unknown: Message | undefined;
+  /** How often the history shows each anomaly that the model allows; undefined if it shows none. */
+  readonly allowed: Allowed | undefined;
   /** What happened to the data, the worst first; undefined if the model cannot tell. */
   readonly harms: readonly WitnessedHarm[] | undefined;
   /** The number of reads that ended with an error of any kind; undefined if there are none. */

@@ -3,9 +3,11 @@ import { endsInsideField } from "../text/cut-off.ts";
 import { msg } from "../../host/text/translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
+import { GroupedDigits } from "./grouped-digits.ts";
 import { isOfClient } from "./left-out.ts";
 import { LineSplitter } from "./syntax/line-splitter.ts";
 import type { TextParts } from "./syntax/text-parts.ts";
+import { listTimeFields } from "./timed-operations.ts";
 import { untimedEntry } from "./untimed-entry.ts";
 import { entryRoleOf, plainName, roleOf, type Fields } from "./usual-fields.ts";
 
@@ -69,6 +71,10 @@ export class CsvEntries implements TextParts {
   private ending = false;
   private readonly titles: (readonly [text: string, line: number])[] = [];
   private readonly lastFields: string[] = [];
+  private readonly times = new GroupedDigits();
+  private readonly indexes = new GroupedDigits();
+  /** For each column that gives the order of operations: the numbers with which its own are compared. */
+  private orders: readonly (GroupedDigits | undefined)[] = [];
 
   private readonly columns: ColumnNames;
 
@@ -89,10 +95,16 @@ export class CsvEntries implements TextParts {
       this.lines.end();
       this.records.end();
     });
+    const ambiguity = this.times.error ?? this.indexes.error;
+    if (ambiguity !== undefined) throw ambiguity;
   }
 
   private begin(header: Header): void {
     this.header = header;
+    const times = listTimeFields(header.names);
+    this.orders = header.names.map((name) =>
+      plainName(name) === "index" ? this.indexes : times.includes(name) ? this.times : undefined,
+    );
     this.records = new CsvRecords(header.separator, header.spaced);
   }
 
@@ -126,12 +138,18 @@ export class CsvEntries implements TextParts {
     const entry: Record<string, unknown> = {};
     for (const [at, text] of fields.entries()) {
       const name = names[at] ?? "";
+      this.orders[at]?.add(name, text, line);
       // Set a blank cell to undefined instead of omitting the field. Otherwise another column could be taken for the
       // value.
       if (name !== "")
         entry[name] = columnValue(name, separator === ";" ? text.replace(/^(-?\d+),(\d+)$/, "$1.$2") : text, line);
     }
-    this.take(untimedEntry(entry, line), line);
+    try {
+      this.take(untimedEntry(entry, line), line);
+    } catch (error) {
+      // A misread time can make an operation end before its start.
+      throw error instanceof HistoryFormatError && this.times.error?.line === line ? this.times.error : error;
+    }
   }
 
   /** @throws HistoryFormatError if a record has too many fields, a part of a list in one of them, or was cut off */

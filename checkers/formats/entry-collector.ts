@@ -26,6 +26,8 @@ import { usualFunction } from "./usual-names.ts";
 export interface ReadOptions {
   /** Whether each value is a pair of a key and the actual value, as written by Jepsen's `independent`. */
   readonly keyed?: boolean;
+  /** Whether the model takes such pairs as they are, so that they need no `keyed`. */
+  readonly takesPairs?: boolean;
   /** Functions to leave out, because the model does not know them. */
   readonly skip?: readonly string[];
   /** Whether an ok read of null means that its result is unknown, as in Knossos, rather than that it found nothing. */
@@ -87,6 +89,7 @@ const NUMBER = 2;
  */
 export class EntryCollector {
   private readonly nilUnknown: boolean;
+  private readonly refusesPairs: boolean;
   private readonly skip: ReadonlySet<string>;
   private joiner: OperationJoiner;
   private readonly newStore: (() => OperationStore) | undefined;
@@ -143,7 +146,9 @@ export class EntryCollector {
   private pairs: KeyedPairs | undefined;
 
   /** @param newStore creates the store for the operations. Default: plain objects */
-  constructor({ keyed = false, nilUnknown = false, skip = [] }: ReadOptions, newStore?: () => OperationStore) {
+  constructor(options: ReadOptions, newStore?: () => OperationStore) {
+    const { keyed = false, takesPairs = false, nilUnknown = false, skip = [] } = options;
+    this.refusesPairs = !keyed && !takesPairs;
     if (keyed) this.pairs = new KeyedPairs(this.keyTypes);
     this.nilUnknown = nilUnknown;
     this.skip = new Set(skip.map(usualFunction));
@@ -309,7 +314,7 @@ export class EntryCollector {
     const record = this.withoutNamespace(given, line);
     const { type, f, error, node, position, result } = record;
     const time = this.order.add(record, process, line, this.whole);
-    if (this.pairs === undefined && asksForPair(record)) {
+    if (this.refusesPairs && asksForPair(record)) {
       throw new HistoryFormatError(
         line,
         msg`the value is a pair of a key and nil, as written by Jepsen's independent: use --keyed for this history`,

@@ -84,7 +84,7 @@ export class HistoryReader {
 
   /** @param newStore creates the store for the operations. Default: plain objects */
   constructor(options: ReadOptions = {}, newStore?: () => OperationStore) {
-    checkKeys("the reader of histories", options, { keyed: 0, skip: 0, nilUnknown: 0, columns: 0 });
+    checkKeys("the reader of histories", options, { keyed: 0, takesPairs: 0, skip: 0, nilUnknown: 0, columns: 0 });
     checkKeys("columns", options.columns ?? {}, COLUMNS);
     this.newEntries = () => new EntryCollector(options, newStore);
     this.entries = this.newEntries();

@@ -1,4 +1,5 @@
 import { describeValue } from "../support/describe-value.ts";
+import { explainHuge } from "../support/huge-integers.ts";
 import type { HistoryEntry, HistoryValue } from "../history.ts";
 import { callValuesOf } from "./call-values.ts";
 import { completionOf } from "./change-result.ts";
@@ -154,7 +155,7 @@ export function noOperation(entry: unknown): Translatable {
 }
 
 export function unexpected(field: string, input: unknown): Translatable {
-  return msg`${field} is ${shown(input)}; expected ${EXPECTED.get(field) ?? ""}`;
+  return explainHuge(input) ?? msg`${field} is ${shown(input)}; expected ${EXPECTED.get(field) ?? ""}`;
 }
 
 function shown(input: unknown): string | Translatable {

@@ -39,7 +39,7 @@ export class OperationTable implements OperationStore {
   private readonly pooled = new NumberColumn("byte");
   private readonly texts = new Texts();
 
-  invoke({ process, f, key, value, time }: HistoryEntry, at: number): void {
+  invoke({ process, f, key, value, time, final }: HistoryEntry, at: number): void {
     const index = this.operations.length;
     this.processes.push(process);
     this.functions.push(this.texts.numberOf(f));
@@ -52,6 +52,8 @@ export class OperationTable implements OperationStore {
     this.inputs.push(value);
     this.values.push(undefined);
     this.pooled.push(0);
+    // The operation may never complete.
+    if (final !== undefined) this.details.set(index, { error: undefined, node: undefined, position: undefined, final });
     this.operations.push(new StoredOperation(this, index));
   }
 

@@ -7,7 +7,7 @@ import { plainTime } from "./plain-time.ts";
 import type { WholeOperation } from "./porcupine.ts";
 import { isInvocation } from "./recorder-events.ts";
 import { answerIn, isFailure, reportedOutcome, withReplyAsStatus } from "./reported-outcome.ts";
-import { isMap, isOperation, plainName, fieldFor, withUsualFields, type Fields } from "./usual-fields.ts";
+import { isMap, isOperation, plainName, fieldFor, roleOf, withUsualFields, type Fields } from "./usual-fields.ts";
 import { ASKING, CONDITIONAL, usualFunction } from "./usual-names.ts";
 
 /** The names of the times at which an operation began and ended, without what {@link SUFFIX} matches. */
@@ -96,6 +96,22 @@ export class TimedOperations {
   }
 }
 
+/** Returns the name of a field without what marks it as a time. */
+function stemOf(name: string): string {
+  return plainName(name).replace(SUFFIX, "").replace(PREFIX, "");
+}
+
+/** Returns the fields that may hold times or durations. A name such as response is a time only beside its beginning. */
+export function listTimeFields(names: readonly string[]): string[] {
+  const stems = new Set(names.map(stemOf));
+  const known = new Set([
+    ...BEGINNINGS,
+    ...DURATIONS,
+    ...SPANS.filter((pair) => pair.every((stem) => stems.has(stem))).flat(),
+  ]);
+  return names.filter((name) => known.has(stemOf(name)) || plainName(name) === "time" || roleOf(name) === "time");
+}
+
 /** Not validated yet. */
 type Time = number | string;
 
@@ -163,9 +179,7 @@ function endAfter(begin: unknown, lasted: unknown, unit = ""): number | string |
 
 /** @throws HistoryFormatError if the record has a duration that may have another unit than the time before it */
 function spanOf(data: object, line: number): Span | undefined {
-  const names = new Map(
-    Object.keys(data).map((name) => [plainName(name).replace(SUFFIX, "").replace(PREFIX, ""), name]),
-  );
+  const names = new Map(Object.keys(data).map((name) => [stemOf(name), name]));
   const valueOf = (name: string): unknown => plainTime((data as Fields)[names.get(name) ?? ""]);
   const unitOf = (name: string): string => {
     const [, separate, joined = separate ?? ""] = UNIT.exec(names.get(name) ?? "") ?? [];

@@ -1,14 +1,18 @@
 import { describeValue } from "../support/describe-value.ts";
 import { entryOfValue, HistoryError, type HistoryValue, type Operation } from "../history.ts";
+import { isHugeInteger } from "../support/huge-integers.ts";
 import { identityOf, isList, type Identity } from "../support/identity.ts";
 import { msg } from "../../host/text/translatable.ts";
+
+/** A place in a log. Some logs use times in nanoseconds, and only such integers beyond 2^53 are a bigint. */
+export type Offset = number | bigint;
 
 /** A message that was sent or polled. */
 export interface Message {
   readonly key: string;
   readonly value: HistoryValue;
   /** Its place in the log of its key; undefined if the client did not learn it. */
-  readonly offset: number | undefined;
+  readonly offset: Offset | undefined;
 }
 
 /** An operation with its messages in order. Those of a poll are known only if it completed as ok. */
@@ -28,13 +32,13 @@ export interface Sent extends Message {
 /** What is known of the log of one key. */
 export interface KeyLog {
   /** The values found at each offset. In a correct log, there is one. */
-  readonly offsets: Map<number, HistoryValue[]>;
+  readonly offsets: Map<Offset, HistoryValue[]>;
   /** The offsets of each value. In a correct log, there is one. */
-  readonly places: Map<Identity, number[]>;
+  readonly places: Map<Identity, Offset[]>;
   /** The senders of each value: one that may have succeeded, if there is any. */
   readonly senders: Map<Identity, Sent>;
   /** The lowest known offset of a message that was sent; Infinity if none is known. */
-  firstSent: number;
+  firstSent: Offset;
 }
 
 /** Returns the parameters of every message about an operation on a key. */
@@ -81,7 +85,16 @@ function sentMessage({ outcome, input }: Operation, key: HistoryValue, content: 
     : false;
   const answered = outcome === "ok" && !asked && isList(content) && content.length === 2;
   const [offset, value = null] = answered ? content : [null, content];
-  return { key: nameOf(key), value, offset: typeof offset === "number" ? offset : undefined };
+  return { key: nameOf(key), value, offset: offsetOf(offset) };
+}
+
+function offsetOf(value: HistoryValue | undefined): Offset | undefined {
+  return typeof value === "number" ? value : isHugeInteger(value) ? BigInt(value) : undefined;
+}
+
+/** Returns an offset as the parameter of a message. */
+export function describeOffset(offset: Offset): number | string {
+  return typeof offset === "number" ? offset : String(offset);
 }
 
 function polledMessages({ end }: Operation, found: HistoryValue | undefined): Message[] {
@@ -93,8 +106,8 @@ function polledMessages({ end }: Operation, found: HistoryValue | undefined): Me
     if (!isList(messages)) throw wrong();
     return messages.map((message): Message => {
       const [offset, value] = isList(message) ? message : [];
-      if (value === undefined || (offset !== null && typeof offset !== "number")) throw wrong();
-      return { key, value, offset: offset ?? undefined };
+      if (value === undefined || (offset !== null && offsetOf(offset) === undefined)) throw wrong();
+      return { key, value, offset: offsetOf(offset) };
     });
   });
 }
@@ -136,7 +149,7 @@ export function keyLogs(operations: readonly LogOperation[]): Map<string, KeyLog
   }
   for (const log of logs.values()) {
     for (const identity of log.senders.keys()) {
-      for (const offset of log.places.get(identity) ?? []) log.firstSent = Math.min(log.firstSent, offset);
+      for (const offset of log.places.get(identity) ?? []) if (offset < log.firstSent) log.firstSent = offset;
     }
   }
   return logs;

@@ -10,11 +10,13 @@ import { linkRealTime } from "../transactions/real-time.ts";
 import { ViolationLog, type CountedResult, type ReportOptions } from "../support/violation-log.ts";
 import {
   about,
+  describeOffset,
   keyLogs,
   logOperations,
   type KeyLog,
   type LogOperation,
   type Message,
+  type Offset,
   type Sent,
 } from "./kafka-history.ts";
 import { judgeOrder } from "./message-order.ts";
@@ -88,7 +90,12 @@ function judgeOffsets(
       ),
       message: {
         id: "anomaly-inconsistent-offsets",
-        params: { key, offset, value: describeValue(values[0]), other: describeValue(values[1]) },
+        params: {
+          key,
+          offset: describeOffset(offset),
+          value: describeValue(values[0]),
+          other: describeValue(values[1]),
+        },
       },
     }));
   }
@@ -102,7 +109,7 @@ function judgeOffsets(
       ),
       message: {
         id: "anomaly-duplicate-message",
-        params: { key, value: describeValue(value), offset: first, other: second },
+        params: { key, value: describeValue(value), offset: describeOffset(first), other: describeOffset(second) },
       },
     }));
   }
@@ -162,7 +169,7 @@ interface Lost extends Sent {
 
 /** Finds acknowledged messages that no poll returned, although a poll returned one with a higher offset. */
 function lostMessages(operations: readonly LogOperation[], logs: ReadonlyMap<string, KeyLog>): Lost[] {
-  const highest = new Map<string, { readonly offset: number; readonly by: Operation }>();
+  const highest = new Map<string, { readonly offset: Offset; readonly by: Operation }>();
   for (const { operation, polled } of operations) {
     for (const { key, offset } of polled) {
       if (offset !== undefined && offset > (highest.get(key)?.offset ?? -1))
@@ -172,7 +179,7 @@ function lostMessages(operations: readonly LogOperation[], logs: ReadonlyMap<str
   return neverPolled(operations, logs).flatMap(({ key, identity, sent }): Lost[] => {
     const top = highest.get(key);
     const found = logs.get(key)?.places.get(identity);
-    if (top === undefined || found === undefined || Math.max(...found) >= top.offset) return [];
+    if (top === undefined || found === undefined || found.some((offset) => offset >= top.offset)) return [];
     return [{ ...sent, later: top.by }];
   });
 }

@@ -2,13 +2,13 @@ import { partitionPoint } from "../../host/partition-point.ts";
 import type { Operation } from "../history.ts";
 import { identityOf } from "../support/identity.ts";
 import type { ViolationLog } from "../support/violation-log.ts";
-import { about, type KeyLog, type LogOperation, type Message } from "./kafka-history.ts";
+import { about, describeOffset, type KeyLog, type LogOperation, type Message, type Offset } from "./kafka-history.ts";
 import { required } from "../support/lookup.ts";
 
 /** A message with its place in the log, and the operation that sent or polled it. */
 interface Placed {
   readonly message: Message;
-  readonly place: number;
+  readonly place: Offset;
   readonly by: Operation;
 }
 
@@ -31,7 +31,9 @@ export function judgeOrder(
   logs: ReadonlyMap<string, KeyLog>,
 ): void {
   const messages = new Map(operations.map((one) => [one.operation, one]));
-  const orders = new Map([...logs].map(([key, { offsets }]) => [key, [...offsets.keys()].sort((a, b) => a - b)]));
+  const orders = new Map(
+    [...logs].map(([key, { offsets }]) => [key, [...offsets.keys()].sort((a, b) => (a < b ? -1 : 1))]),
+  );
   const subscribed = new Set<number>();
   const lastSent = new Map<string, Placed>();
   const lastPolled = new Map<string, Placed>();
@@ -86,7 +88,7 @@ function placed(message: Message, by: Operation, logs: ReadonlyMap<string, KeyLo
 function skippedBetween(
   previous: Placed,
   next: Placed,
-  order: readonly number[],
+  order: readonly Offset[],
   log: KeyLog | undefined,
 ): Message | undefined {
   const offset = order[partitionPoint(order, (each) => each <= previous.place)];
@@ -103,14 +105,14 @@ function report(log: ViolationLog, kind: string, previous: Placed, next: Placed,
       id: `anomaly-${kind}`,
       params: {
         ...about(next.by, next.message.key, next.message.value),
-        offset: next.place,
+        offset: describeOffset(next.place),
         previous: about(previous.by, next.message.key, previous.message.value).value,
-        previousOffset: previous.place,
+        previousOffset: describeOffset(previous.place),
         ...(skipped === undefined
           ? {}
           : {
               skipped: about(next.by, skipped.key, skipped.value).value,
-              skippedOffset: required(skipped.offset, "the offset of a skipped message"),
+              skippedOffset: describeOffset(required(skipped.offset, "the offset of a skipped message")),
             }),
       },
     },

@@ -75,8 +75,12 @@ export function checkLinearizable(
   options: LinearizabilityOptions = {},
 ): LinearizabilityResult {
   checkKeys("checkLinearizable", options, { init: 0, steps: 0, bytes: 0 });
-  const operations = isEntries(history) ? operationsOf(history) : history;
-  return checkAgainst(MODELS[model](options.init), operations, options);
+  return checkAgainst(MODELS[model](options.init), asOperations(history), options);
+}
+
+/** Returns the operations of a history, which may be given as entries. */
+export function asOperations(history: readonly HistoryEntry[] | readonly Operation[]): readonly Operation[] {
+  return isEntries(history) ? operationsOf(history) : history;
 }
 
 /** Does the same as {@link checkLinearizable} for a model that has no name of its own. */

@@ -3,6 +3,7 @@
 
 import { checkCounter } from "../counter.ts";
 import { describeValue } from "../support/describe-value.ts";
+import { explainHuge } from "../support/huge-integers.ts";
 import { HistoryError, plainOperation, type HistoryValue, type Operation } from "../history.ts";
 import { checkAgainst } from "../linearizability/check-linearizable.ts";
 import { scansAsReads } from "../linearizability/scans.ts";
@@ -102,7 +103,9 @@ function checkRegisters(all: readonly Operation[], telling: readonly string[], o
   return results.find(({ verdict }) => verdict === "unknown") ?? (results[0] as CheckResult);
 }
 
-function countOf({ f, outcome, result }: Operation): number | undefined {
+function countOf({ f, outcome, result, end }: Operation): number | undefined {
+  const huge = explainHuge(result);
+  if (huge !== undefined) throw new HistoryError(end, huge);
   return f !== "read" && outcome === "ok" && typeof result === "number" ? result : undefined;
 }
 

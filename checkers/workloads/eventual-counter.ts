@@ -1,5 +1,6 @@
 import { refuseAbove } from "../support/bound.ts";
 import { describeValue } from "../support/describe-value.ts";
+import { explainHuge } from "../support/huge-integers.ts";
 import { byKey, entryOfValue, HistoryError, type Operation } from "../history.ts";
 import { msg } from "../../host/text/translatable.ts";
 import { ViolationLog, type CountedResult } from "../support/violation-log.ts";
@@ -48,7 +49,8 @@ export function checkEventualCounter(operations: readonly Operation[], { grows }
 function numberIn(operation: Operation): number {
   const { f, value } = operation;
   if (typeof value === "number" && Number.isSafeInteger(value)) return value;
-  throw new HistoryError(entryOfValue(operation), msg`${f} needs a whole number, but has ${describeValue(value)}`);
+  const reason = explainHuge(value) ?? msg`${f} needs a whole number, but has ${describeValue(value)}`;
+  throw new HistoryError(entryOfValue(operation), reason);
 }
 
 /** Returns the sums with and without one more amount, as sorted ranges that do not touch. */

@@ -4,6 +4,7 @@ import { entryOfValue, HistoryError, type HistoryValue, type Operation } from ".
 import { isList } from "../support/identity.ts";
 import { checkLinearizable } from "../linearizability/check-linearizable.ts";
 import { scansAsReads } from "../linearizability/scans.ts";
+import { countReadBack, type ReadBack } from "../results/read-back.ts";
 import { checkListAppend } from "../transactions/list-append.ts";
 import { msg } from "../../host/text/translatable.ts";
 import { resultOf, type CheckResult } from "../verdict.ts";
@@ -34,6 +35,14 @@ export function checkSimulatedHistory(operations: readonly Operation[], steps: n
   violations.sort((a, b) => (a.operations[0] ?? 0) - (b.operations[0] ?? 0));
   const undecided = violations.length === 0 ? results.find(({ verdict }) => verdict === "unknown") : undefined;
   return { ...resultOf(violations), ...(undecided && { verdict: "unknown", unknown: undecided.unknown }) };
+}
+
+/** Counts the writes of the workloads whose reads return single writes. Returns undefined if there are none. */
+export function countSimulatedReadBack(operations: readonly Operation[]): ReadBack | undefined {
+  const { register, set, "list-append": lists } = byWorkload(operations);
+  const counts = [countReadBack(register, "value"), countReadBack(set, "elements"), countReadBack(lists, "elements")];
+  const sum = (field: keyof ReadBack): number => counts.reduce((total, some) => total + (some?.[field] ?? 0), 0);
+  return sum("acknowledged") === 0 ? undefined : { acknowledged: sum("acknowledged"), count: sum("count") };
 }
 
 /** Groups operations by workload. Function names are ambiguous ("read", "add"), so the values decide. */

@@ -2,7 +2,7 @@ import { judge } from "../../checkers/judge-history.ts";
 import { BoundError } from "../../checkers/support/bound.ts";
 import { models, type CheckOptions, type CountedCheckResult, type HistoryModel } from "../../checkers/catalogue.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
-import type { ParsedHistory } from "../../checkers/formats/history-reader.ts";
+import type { ParsedHistory, ReadOptions } from "../../checkers/formats/history-reader.ts";
 import { findHarms, isFailedRead, MODELS_WITH_HARMS, type HarmsResult } from "../../checkers/harms.ts";
 import { entryOfValue, HistoryError, type Operation } from "../../checkers/history.ts";
 import { msg } from "../../host/text/translatable.ts";
@@ -40,7 +40,7 @@ export async function judgeFile(
   if (model === undefined) throw new Error(`no model '${request.model}'`);
   let history: ParsedHistory | undefined;
   try {
-    history = await readHistoryFile(request.file, request, onProgress);
+    history = await readHistoryFile(request.file, readOptionsOf(model, request), onProgress);
     onProgress(history.operations.length);
     const judgement = judgementOf(history, model, request, begun);
     if (judgement.verdict === "invalid") await requireCertain(history, model, request);
@@ -65,6 +65,10 @@ export async function judgeFile(
     }
     throw error;
   }
+}
+
+function readOptionsOf({ takesPairs = false }: HistoryModel, request: CheckRequest): ReadOptions {
+  return { ...request, takesPairs };
 }
 
 /**
@@ -103,7 +107,11 @@ async function mayBeValid(
   // Standard input can be read only once.
   if (request.file === "-") return true;
   const columns = { ...request.columns, ...meaning };
-  const { operations } = await readHistoryFile(request.file, { ...request, columns }, () => undefined);
+  const { operations } = await readHistoryFile(
+    request.file,
+    { ...readOptionsOf(model, request), columns },
+    () => undefined,
+  );
   return judgeWithinBounds(model, operations, request.options).verdict !== "invalid";
 }
 
@@ -118,11 +126,8 @@ function judgementOf(
   if (history.anonymous && model.needsProcesses === true) {
     throw new HistoryFormatError(history.lines[0] ?? 1, msg`no entry names its process, which ${model.name} needs`);
   }
-  const { verdict, violations, unknown, count, brokenModels, ignoredResults, harms } = judgeWithinBounds(
-    model,
-    operations,
-    request.options,
-  );
+  const result = judgeWithinBounds(model, operations, request.options);
+  const { verdict, violations, unknown, count, brokenModels, ignoredResults, harms } = result;
   const keys = new Set<string>();
   for (const { key } of operations) if (key !== undefined) keys.add(key);
   const witnesses = violations.slice(0, MAX_VIOLATIONS).map((violation) => witness(violation, history));
@@ -147,6 +152,10 @@ function judgementOf(
     possibleKey: verdict === "invalid" ? possibleKey : undefined,
     verdict,
     unknown,
+    control: result.control,
+    readBack: result.readBack,
+    owed: result.owed,
+    allowed: result.allowed,
     harms: harms?.map((harm) => ({ ...harm, operations: witnessOperations(harm.operations, history) })),
     failedReads: operations.filter(isFailedRead).length || undefined,
     violations: witnesses,

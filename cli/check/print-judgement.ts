@@ -15,6 +15,13 @@ const MAX_NAME_WIDTH = 44;
 
 const INDENT = "  ";
 
+/** The text for each anomaly that a model allows. */
+const ALLOWED = {
+  duplicates: "check-allowed-duplicates",
+  staleElements: "check-allowed-stale-elements",
+  unjudgedReads: "check-unjudged-reads",
+} as const;
+
 /** The minimum time between two updates of the progress line, in milliseconds. */
 const REDRAW_EVERY = 100;
 
@@ -73,6 +80,7 @@ export class JudgementPrinter {
       this.explain(this.say("check-weaker-model", { asked, checked }));
     const { harms = [] } = judgement;
     for (const harm of harms) this.harm(harm);
+    this.evidence(judgement);
     const { ignored, skipped, uninvoked, possibleKey, outOfOrder, orderedByTime, assumedColumns } = judgement;
     if (assumedColumns !== undefined) this.note("check-assumed-columns", { names: assumedColumns.join(", ") });
     if (outOfOrder !== undefined) {
@@ -101,6 +109,16 @@ export class JudgementPrinter {
     const more = violationCount - shown.length;
     if (more > 0) this.note("check-more", { count: more });
     if (unknown !== undefined) this.explain(sentences(unknown));
+  }
+
+  /** Says what a valid verdict rests on, and what the model has let pass. */
+  private evidence({ control, readBack, allowed = {} }: HistoryJudgement): void {
+    if (control !== undefined) {
+      const caught = this.say(`check-caught-${control}`);
+      this.explain(readBack === undefined ? caught : this.say("check-read-back", { caught, ...readBack }));
+    }
+    for (const [anomaly, count] of Object.entries(allowed) as [keyof typeof allowed, number][])
+      this.explain(this.say(ALLOWED[anomaly], { count }));
   }
 
   private harm({ harm, count, operations: [first], possiblyLost }: WitnessedHarm): void {

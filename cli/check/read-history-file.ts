@@ -24,10 +24,10 @@ const MAX_HISTORY_MEBIBYTES = 4_096;
  */
 export async function readHistoryFile(
   file: string,
-  { keyed = false, skip = [], nilUnknown = false, columns = {} }: ReadOptions,
+  { keyed = false, takesPairs = false, skip = [], nilUnknown = false, columns = {} }: ReadOptions,
   onProgress: (operations: number) => void,
 ): Promise<ParsedHistory> {
-  const reader = new HistoryReader({ keyed, skip, nilUnknown, columns }, () => new OperationTable());
+  const reader = new HistoryReader({ keyed, takesPairs, skip, nilUnknown, columns }, () => new OperationTable());
   const decoder = createDecoder();
   const refusal = text("history-not-utf-8", {}, { reason: text("file-not-utf-8") });
   let source: Readable | undefined;

@@ -3,6 +3,7 @@ import { consistencyNames, models, type CheckOptions, type HistoryModel } from "
 import { parseEdn } from "../../checkers/formats/syntax/edn.ts";
 import { HistoryFormatError } from "../../checkers/formats/format-error.ts";
 import type { HistoryValue } from "../../checkers/history.ts";
+import { withExactIntegers } from "../../checkers/text/exact-json.ts";
 import { isTooDeep, TOO_DEEP } from "../../checkers/text/nesting.ts";
 import { WEAKER_SUBSTITUTES } from "../../checkers/transactions/consistency-model.ts";
 import { modelSummary } from "../../messages/catalogue.ts";
@@ -198,7 +199,7 @@ function defaultMemory(): number {
 
 function initialValue(given: string): HistoryValue {
   try {
-    const value = JSON.parse(given) as HistoryValue;
+    const value = JSON.parse(withExactIntegers(given)) as HistoryValue;
     if (isTooDeep(value)) throw new UsageError(text("error-init-deep", {}, { reason: TOO_DEEP }));
     return value;
   } catch (error) {

@@ -49,7 +49,9 @@ export function judgeByChecker(
     try {
       const result = judge(model, recorded, limited);
       // `judge` also calls a valid history unknown if it has too little evidence, which other keys may well have.
-      const isOpen = result.unknown !== undefined && model.check(recorded, limited).verdict === "unknown";
+      const isOpen = result.unknown !== undefined && result.owed === undefined;
+      // The run itself judges whether the final reads have succeeded.
+      const canSee = result.verdict === "valid" || result.owed?.every(({ kind }) => kind === "final-read") === true;
       const violations = result.violations
         .map(({ kind, operations: shown, message }) => ({
           anomaly: kind,
@@ -61,7 +63,7 @@ export function judgeByChecker(
       return {
         violations,
         undecided: isOpen ? [toMessage(result.unknown)] : [],
-        hasEvidence: result.verdict === "valid" && followsChange(history, reads, () => true),
+        hasEvidence: canSee && followsChange(history, reads, () => true),
       };
     } catch (error) {
       throw blame(error, definedAt);

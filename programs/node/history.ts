@@ -86,6 +86,8 @@ export class History {
   private unrecorded: Error | undefined;
   /** One row for each history that a model has accepted after a fault. */
   private readonly readRows: OwedRow[] = [];
+  /** One row for the positive control of each history without a violation. */
+  private readonly controlRows: OwedRow[] = [];
 
   constructor(world: ProgramWorld, faults: Faults) {
     this.world = world;
@@ -94,7 +96,10 @@ export class History {
 
   /** What the recorded operations owe before they prove anything. */
   get ledger(): OwedRow[] {
-    return this.entries.length === 0 ? [] : [findDataRow(this.entries, this.judged === Infinity), ...this.readRows];
+    if (this.entries.length === 0) return [];
+    const data = findDataRow(this.entries, this.judged === Infinity);
+    // Without data no control can be caught, and the row for the data says why.
+    return [data, ...(data.done ? this.controlRows : []), ...this.readRows];
   }
 
   /** Returns the entries to a test that may judge them by itself, also those that are added later. */
@@ -155,7 +160,7 @@ export class History {
     return { type: "ok", value: result };
   }
 
-  /** @throws CheckError if the history is invalid, or proves nothing */
+  /** @throws CheckError if the history is invalid, or nothing in it can be judged */
   check(name: string, options: CheckOptions = {}): void {
     const model = models.get(name);
     demand(model !== undefined, "the model", `one of ${[...models.keys()].join(", ")}`, name);
@@ -163,18 +168,17 @@ export class History {
     this.judged = Math.max(this.judged, this.entries.length);
     if (options.results === "check" && this.unrecorded !== undefined) throw this.unrecorded;
     const operations = operationsOf(this.entries.map((entry) => ({ ...entry, f: usualFunction(entry.f) })));
-    const { verdict, violations, unknown, count } = judgeRecorded(model, operations, options);
-    if (verdict === "valid") {
+    const { verdict, violations, unknown, count, owed } = judgeRecorded(model, operations, options);
+    const reason = `the model ${name} cannot judge the history: ${unknown === undefined ? "" : render(unknown)}`;
+    // In one seed, faults may keep every read from finding a write. The control must be caught in some seed.
+    const isBlind = owed !== undefined && operations.some((each) => each.outcome === "ok" && isEvidence(model, each));
+    if (verdict === "valid" || isBlind) {
+      this.controlRows.push({ kind: "control", name, done: !isBlind, missing: `in every seed, ${reason}` });
       this.oweRead(model, operations);
       return this.requireRecovery(model, operations);
     }
     const [first] = violations;
-    if (first === undefined) {
-      throw new CheckError(
-        `the model ${name} cannot judge the history: ${unknown === undefined ? "" : render(unknown)}`,
-        verdict,
-      );
-    }
+    if (first === undefined) throw new CheckError(reason, verdict);
     const sentences = violations
       .slice(0, MAX_VIOLATIONS)
       .flatMap((each) => [each, ...(each.cycle ?? [])].map(({ message }) => render(message)));

@@ -2,6 +2,9 @@
  * The ledger lists what a test owes before it may pass: each thing that its user has named must have happened, and each
  * positive control must have been caught. A result with an open row is undecided.
  */
+import { joinRows } from "../../checkers/results/ledger.ts";
+
+export { findOpenRows } from "../../checkers/results/ledger.ts";
 
 /**
  * - `control`: a positive control, by its name.
@@ -46,15 +49,6 @@ export interface LedgerRow {
 
 /** Adds up the rows of several runs or parts. The sum does not depend on their order. */
 export function sumLedger(rows: readonly LedgerRow[]): LedgerRow[] {
-  const sums = new Map<string, LedgerRow>();
-  for (const row of rows) {
-    const key = JSON.stringify([LEDGER_KINDS.indexOf(row.kind), row.name, row.of]);
-    if (sums.get(key)?.done !== true) sums.set(key, row);
-  }
-  return [...sums].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
-}
-
-/** Returns what a test still owes. It may pass only if nothing is left. */
-export function findOpenRows(rows: readonly LedgerRow[] = []): LedgerRow[] {
-  return sumLedger(rows).filter(({ done }) => !done);
+  const keyOf = ({ kind, name, of }: LedgerRow): string => JSON.stringify([LEDGER_KINDS.indexOf(kind), name, of]);
+  return joinRows(rows).sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1));
 }

@@ -1,4 +1,5 @@
 import type { HistoryValue, Operation } from "../../history.ts";
+import { explainHuge } from "../../support/huge-integers.ts";
 import { isList } from "../../support/identity.ts";
 import { ModelError, type LinearizabilityModel } from "../model.ts";
 import { msg } from "../../../host/text/translatable.ts";
@@ -10,8 +11,9 @@ export function requireValue(model: LinearizabilityModel, operation: Operation):
 }
 
 export function numberOf(model: LinearizabilityModel, operation: Operation): number {
-  if (typeof operation.value !== "number") throw new ModelError(model, operation, msg`needs a number`);
-  return operation.value;
+  const { value } = operation;
+  if (typeof value !== "number") throw new ModelError(model, operation, explainHuge(value) ?? msg`needs a number`);
+  return value;
 }
 
 export function listOf(model: LinearizabilityModel, operation: Operation): readonly HistoryValue[] {

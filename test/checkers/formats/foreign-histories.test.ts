@@ -2,11 +2,12 @@ import { describe, expect, test } from "vitest";
 import { models, type CheckOptions } from "../../../checkers/catalogue.ts";
 import { parseHistory, type ParsedHistory, type ReadOptions } from "../../../checkers/formats/history-reader.ts";
 import { judge } from "../../../checkers/judge-history.ts";
+import { verdictAsRead } from "../verdict-of.ts";
 
 const verdictOf = (model: string, text: string, read: ReadOptions = {}, options: CheckOptions = {}): string => {
   const found = models.get(model);
   if (found === undefined) throw new Error(`no model ${model}`);
-  return judge(found, parseHistory(text, read).operations, options).verdict;
+  return verdictAsRead(judge(found, parseHistory(text, read).operations, options));
 };
 
 const brief = ({ operations, lines }: ParsedHistory): unknown[] =>

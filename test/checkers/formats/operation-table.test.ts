@@ -25,7 +25,7 @@ function randomEntries(seed: number): string {
     const asked = open.get(process);
     const value = (values[draw(values.length)] as () => HistoryValue)();
     if (asked === undefined) {
-      const entry = { process, f: ["poll", "drain", "poke"][draw(3)], ...(draw(3) === 0 ? { key: draw(3) } : {}) };
+      const entry = { process, f: ["pop", "drain", "poke"][draw(3)], ...(draw(3) === 0 ? { key: draw(3) } : {}) };
       open.set(process, entry);
       lines.push(JSON.stringify({ ...entry, type: "invoke", value, time: time * 1e10 }));
     } else {

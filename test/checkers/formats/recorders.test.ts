@@ -3,9 +3,10 @@ import { models } from "../../../checkers/catalogue.ts";
 import { parseHistory, type ParsedHistory, type ReadOptions } from "../../../checkers/formats/history-reader.ts";
 import type { HistoryValue } from "../../../checkers/history.ts";
 import { judge } from "../../../checkers/judge-history.ts";
+import { verdictAsRead } from "../verdict-of.ts";
 
 const verdictOf = (model: string, text: string, read: ReadOptions = {}): string =>
-  judge(models.get(model) as never, parseHistory(text, read).operations).verdict;
+  verdictAsRead(judge(models.get(model) as never, parseHistory(text, read).operations));
 
 const brief = ({ operations }: ParsedHistory): unknown[] =>
   operations.map(({ process, f, key, value }) => [process, f, key, value]);
@@ -152,7 +153,7 @@ describe("entries are the same whichever program wrote them", () => {
       expect(verdict("cas-register", one, record("cas", 3, more), read)).toBe("invalid");
       const refused = record("cas", 3, { ...more, result: false });
       expect(() => verdict("cas-register", one, refused, read)).toThrow("cas returned false");
-      expect(verdict("cas-register", record("write", 1, { value: 5 }), refused)).toBe("valid");
+      expect(verdict("cas-register", record("write", 1, { value: 5 }), refused)).toBe("unknown");
     }
     const lasting = { end: undefined, duration: 1 };
     expect(verdict("register", { ...one, ...lasting }, { ...read, ...lasting, output: 0 })).toBe("invalid");

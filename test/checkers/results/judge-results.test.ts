@@ -59,7 +59,7 @@ describe("results that may tell what the object held", () => {
       verdict: "invalid",
       violations: [{ message: { id: "anomaly-impossible-result" } }],
     });
-    expect(judged(model, broken, { results: "ignore" }).verdict).toBe("valid");
+    expect(judged(model, broken, { results: "ignore" }).violations).toEqual([]);
   });
 
   test("order concurrent writes, so that a later read may be stale", () => {

@@ -76,8 +76,42 @@ describe("a history", () => {
   test("is valid, with exit code 0", { tags: ["slow"] }, async () => {
     const { code, out, err } = await faultline(`check ${AT}/register.jsonl --model register`);
     expect(err).toBe("");
-    expect(steady(out)).toBe(`${AT}/register.jsonl   valid      2 operations, 2 clients, TIME\n`);
+    const control = say("en", "check-read-back", {
+      caught: say("en", "check-caught-lost-writes"),
+      count: 1,
+      acknowledged: 1,
+    });
+    expect(steady(out)).toBe(`${AT}/register.jsonl   valid      2 operations, 2 clients, TIME\n  ${control}\n`);
     expect(code).toBe(0);
+  });
+
+  test("is unknown, with exit code 2, if its final read never completed, although another file is valid", async () => {
+    const path = join(folder, "unread.jsonl");
+    const last = '{"process":9,"type":"invoke","f":"read","final":true,"time":9000000000}';
+    writeFileSync(path, `${readFileSync(`${AT}/register.jsonl`, "utf8")}${last}\n`);
+    const { code, out } = await answer(`check ${AT}/register.jsonl ${path} --model register --json`);
+    expect(
+      out
+        .trim()
+        .split("\n")
+        .map((line): unknown => JSON.parse(line)),
+    ).toMatchObject([
+      { verdict: "valid", control: "lost-writes", readBack: { count: 1, acknowledged: 1 } },
+      { verdict: "unknown", owed: [{ kind: "final-read" }], reason: { id: "check-final-read" } },
+    ]);
+    expect(code).toBe(2);
+  });
+
+  test("of elle-cli's sequential workload needs no option", async () => {
+    const path = join(folder, "sequential.edn");
+    const entries = [
+      ...["7_0", "7_1"].flatMap((id) => ["invoke", "ok"].map((type) => `:type :${type} :f :add :value [7 "${id}"]`)),
+      ":type :invoke :f :read :value [7 nil]",
+      ':type :ok :f :read :value [7 ["7_1" nil]]',
+    ];
+    writeFileSync(path, entries.map((entry) => `{:process 0 ${entry}}\n`).join(""));
+    const { out } = await answer(`check ${path} --model sequential --json`);
+    expect(JSON.parse(out)).toMatchObject({ verdict: "invalid", violations: [{ kind: "missing-predecessor" }] });
   });
 
   test("is invalid, with the reason and exit code 1", async () => {

@@ -91,7 +91,6 @@ test("operations get the values and outcomes that the models expect", async () =
       sim.record({ f: "write", key: "k", value: 5 }, refused),
       sim.record({ f: "read", key: "other" }, () => undefined),
     ]);
-    sim.check("cas-register");
     return sim.history
       .filter(({ type }) => type !== "invoke")
       .map(({ process, type, value }) => [process, type, value]);
@@ -115,7 +114,7 @@ test.for<[string, string, unknown[], string]>([
 ])("results are read as in a file: %s, %s returns %o", async ([model, f, answers, verdict]) => {
   const judged = valueIn(async (sim) => {
     for (const answer of answers) await sim.record(f === "add" ? { f, value: 1 } : { f }, () => answer);
-    sim.check(model, { results: "check" });
+    sim.check(model, model === "mutex" ? {} : { results: "check" });
   });
   expect(await judged.then(() => "valid", String)).toContain(verdict);
 });
@@ -162,6 +161,15 @@ test("a history in which every write was refused, or none was recorded, is no pa
       .record({ f: "write", value: 1, failed: () => true }, () => Promise.reject(new Error("403")))
       .then(() => reads(sim));
   for (const run of [reads, refused]) expect((await failureOf(valueIn(run))).message).toMatch(/^Nothing was tested/);
+});
+
+test("a history whose reads follow a write in no seed is no pass", async () => {
+  const readsFirst = async (sim: Sim): Promise<void> => {
+    await sim.record({ f: "read" }, () => null);
+    await sim.record({ f: "write", value: 1 }, () => null);
+    sim.check("register");
+  };
+  expect((await failureOf(valueIn(readsFirst))).message).toMatch(/^Nothing was tested: in every seed/);
 });
 
 test("a history whose reads all came before the first fault is no pass", async () => {
