@@ -25,7 +25,9 @@ const THEME_ICONS: Readonly<Record<Theme, string>> = {
  * runs first.
  */
 export function isAboutRuns(report: SuiteReport | undefined): boolean {
-  return report !== undefined && report.suite !== comparison.name && (report.entries.length > 0 || isHunt(report));
+  if (report === undefined || report.suite === comparison.name) return false;
+  // A command whose cases were all skipped has no entry, and only its ledger says why.
+  return report.entries.length > 0 || isHunt(report) || report.ledger !== undefined;
 }
 
 /**
