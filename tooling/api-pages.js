@@ -136,6 +136,8 @@ export const PAGES = {
         "WriterOptions",
         "reader",
         "ReaderOptions",
+        "canaryClient",
+        "CanaryOptions",
         "registerClients",
         "RegisterOptions",
         "RegisterWeights",

@@ -1,6 +1,6 @@
 # Runs your saved cases and your scenario on four machines. Copy it to .github/workflows/.
-# To publish the report on GitHub Pages too, set the repository's variable FAULTLINE_PUBLISH to true. That replaces the repository's
-# site, and shows your design's messages, files and logs. A site is usually public, even if its repository is not.
+# To publish the report of a public repository on GitHub Pages too, set its variable FAULTLINE_PUBLISH to true. That replaces the
+# repository's site, and shows your design's messages, files and logs.
 name: faultline
 
 on: [push, pull_request]
@@ -53,8 +53,9 @@ jobs:
     if: ${{ !cancelled() }}
     runs-on: ubuntu-latest
     env:
+      # A site is usually public, even if its repository is not.
       PUBLISHES: >-
-        ${{ vars.FAULTLINE_PUBLISH == 'true' && github.event_name == 'push'
+        ${{ github.event.repository.private == false && vars.FAULTLINE_PUBLISH == 'true' && github.event_name == 'push'
         && github.ref == format('refs/heads/{0}', github.event.repository.default_branch) }}
       # A repository called OWNER.github.io is published at the root of that domain, and any other one under its name.
       PAGE: >-

@@ -153,7 +153,7 @@ function completePlan(draft: PlanDraft, random: (purpose: string) => RandomStrea
   const { engine } = measures ? { engine: {} } : drawCluster(random("cluster")).cluster;
   const hardware = machines("ssd");
   const defaultHealing: HealingPlan = { after: 3 * endOf(timed) + CLIENT_TIMEOUT, core: 0, awaitsFaults: true };
-  const isOff = (field: keyof PlanDraft): boolean => field in draft && draft[field] === undefined;
+  const isOff = (field: keyof PlanDraft): boolean => Object.hasOwn(draft, field) && draft[field] === undefined;
   return {
     ...hardware,
     limit: DEFAULT_LIMIT,

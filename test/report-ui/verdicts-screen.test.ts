@@ -24,7 +24,7 @@ test("a failure comes first with its command, and an expected violation is no fa
   const names = ["compaction-race · single", "compaction-race · shared-disk:as-written"];
   expect(read(report, "h1")).toEqual(["Failed 1 of 2 results"]);
   expect(read(report, "code")).toEqual([
-    "npx faultline replay compaction-race --design single --seed 7 --build abc1234 --finding lost-write",
+    "npx --no-install faultline replay compaction-race --design single --seed 7 --build abc1234 --finding lost-write",
   ]);
   expect(read(report, ".result-name", "show=violated")).toEqual(names);
   expect(read(report, ".result-name", "show=not-foreseen")).toEqual([names[0]]);

@@ -126,7 +126,7 @@ function noteOf(note: Note): string {
 
 /** Quotes the English page that uses the command most often. The examples may need files that this page creates. */
 function examplesOf({ name }: Command, manual: ReadonlyMap<string, string>): string[] {
-  const call = new RegExp(`^npx faultline ${name}\\b[^#\\\\\\n]*(?=#|$)`, "gm");
+  const call = new RegExp(`^npx (?:--no-install )?faultline ${name}\\b[^#\\\\\\n]*(?=#|$)`, "gm");
   const [best] = [...manual]
     .filter(([path]) => !/zh-CN|claim-list|contributing/.test(path))
     // The commands in generated parts reproduce one finding each, and do not teach how to use the command.

@@ -24,7 +24,9 @@ test("a final read may include any of the adds with an unknown outcome, and noth
         [0],
       );
       const text = ednOf(...adds.map(([type, amount]) => [type, "add", String(amount)] as const), final(found));
-      expect(judged("pn-counter", text).verdict).toBe(sums.includes(found) ? "valid" : "invalid");
+      // Adds that may sum up to nothing leave no trace whose loss a control could show, and then the verdict is unknown.
+      const verdicts = sums.includes(found) ? ["valid", ...(sums.includes(0) ? ["unknown"] : [])] : ["invalid"];
+      expect(verdicts).toContain(judged("pn-counter", text).verdict);
     }),
   );
 });

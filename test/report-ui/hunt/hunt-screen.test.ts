@@ -59,7 +59,7 @@ test("the gravest finding comes first, and the address can choose another, even 
   ] as const;
   const report = huntOf([violating(1, findings[0]), violating(2, ...findings)], { findings });
   expect(read(report, ".hunt-card-runs")).toEqual(["1 run", "2 runs"]);
-  expect(read(report, "code")).toEqual(["npx faultline replay lost.json"]);
+  expect(read(report, "code")).toEqual(["npx --no-install faultline replay lost.json"]);
   expect(read(report, "code", "#verdicts?entry=0")[0]).toMatch(/replay hot-key .* --seed 1/);
 });
 
