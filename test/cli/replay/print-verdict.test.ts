@@ -87,7 +87,8 @@ test("a hunt without a finding has five lines at most, and its lists on request"
   const unreached = saying("hunt-unreached-points", { names: /.*/ });
   const nothing = saying("hunt-nothing-found", { runs: saying("count-run", { count: 20 }) });
   expect(verdict).toMatch(pattern`${saying("summary-tested")}\n.*${untested}\n.*${unreached}\n.*${nothing}`);
-  expect(verdict.split("\n").slice(5)).toEqual([]);
+  // The counts of a hunt that is long enough to pass may wrap their line.
+  expect(verdict.split(/\n(?! {4})/).slice(5)).toEqual([]);
   expect((await answer(`${hunt} --verbose`)).out).toMatch(
     pattern`${saying("tested-judged", { names: "durable" })}[^]*${saying("hunt-untried-beyond-model")}`,
   );
