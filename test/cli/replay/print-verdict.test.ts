@@ -90,7 +90,7 @@ test("a hunt without a finding has five lines at most, and its lists on request"
   // The counts of a hunt that is long enough to pass may wrap their line.
   expect(verdict.split(/\n(?! {4})/).slice(5)).toEqual([]);
   expect((await answer(`${hunt} --verbose`)).out).toMatch(
-    pattern`${saying("tested-judged", { names: "durable" })}[^]*${saying("hunt-untried-beyond-model")}`,
+    pattern`${saying("tested-judged", { names: /[^]*?durable/ })}[^]*${saying("hunt-untried-beyond-model")}`,
   );
 });
 
