@@ -1,6 +1,6 @@
 import { formatMessage, type Translatable } from "../../host/text/translatable.ts";
 import { outcomeInEnglish, type OutcomeLine } from "../../runs/crash/states/outcome-texts.ts";
-import { findOpenRows, type LedgerRow } from "../../runs/results/ledger.ts";
+import { findOpenRows, type Row } from "../../checkers/results/ledger.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** Thrown if saved data does not survive, or if the test is set up in a way that allows no verdict. */
@@ -41,7 +41,7 @@ export function explained(
 }
 
 /** A row of a crash test's ledger. */
-export interface OwedRow extends LedgerRow {
+export interface OwedRow extends Row<"work" | "control"> {
   /** Says what is missing, and how to add it. */
   readonly remedy: readonly Line[];
 }

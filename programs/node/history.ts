@@ -3,7 +3,7 @@ import { usualFunction } from "../../checkers/formats/usual-names.ts";
 import { HistoryError, operationsOf, type HistoryEntry, type Operation } from "../../checkers/history.ts";
 import { isEvidence, judge } from "../../checkers/judge-history.ts";
 import { render } from "../../messages/render.ts";
-import type { LedgerRow } from "../../runs/results/ledger.ts";
+import type { Row } from "../../checkers/results/ledger.ts";
 import type { Duration } from "../../host/time.ts";
 import { describeError } from "../../sim/failure.ts";
 import type { OperationToRecord, Outcome } from "./api.ts";
@@ -50,7 +50,7 @@ export function evidenceOf(failure: Failure | undefined): {
 const EMPTY = /^(null|0|""|\[\]|\{\})$/;
 
 /** A row of a simulation's ledger, which one of its seeds must close. */
-export interface OwedRow extends LedgerRow {
+export interface OwedRow extends Row<"work" | "control" | "final-read"> {
   /** Says what has happened in no seed. */
   readonly missing: string;
 }

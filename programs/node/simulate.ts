@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { requireAwait } from "../../host/nodejs/require-await.ts";
-import { findOpenRows } from "../../runs/results/ledger.ts";
+import { findOpenRows } from "../../checkers/results/ledger.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { SimulateOptions, SimulationReport, Sim } from "./api.ts";
 import { describeDifference, describeFailure } from "./failure/describe.ts";

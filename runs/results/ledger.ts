@@ -2,49 +2,39 @@
  * The ledger lists what a test owes before it may pass: each thing that its user has named must have happened, and each
  * positive control must have been caught. A result with an open row is undecided.
  */
-import { joinRows } from "../../checkers/results/ledger.ts";
+import { joinRows, type Row } from "../../checkers/results/ledger.ts";
 
 export { findOpenRows } from "../../checkers/results/ledger.ts";
 
 /**
  * - `control`: a positive control, by its name.
  * - `fault`, `operation`, `setting`: what the plan of a user's scenario states.
- * - `final-read`: a read of a recorded history that is marked as final, by its key.
  * - `case`, `cases`: a saved case, and a folder of cases, by their paths.
  * - `checklist`: a basic kind of failure that a hunt must try.
  * - `declared-fault`, `action`: what an adapter asks its hunts to inject and to carry out.
- * - `work`: the work of a crash test.
  */
 export const LEDGER_KINDS = [
   "control",
   "fault",
   "operation",
   "setting",
-  "final-read",
   "case",
   "cases",
   "checklist",
   "declared-fault",
   "action",
-  "work",
 ] as const;
 
 /** What a row of the ledger is about. */
 export type LedgerKind = (typeof LEDGER_KINDS)[number];
 
-/** One thing that a test owes. */
-export interface LedgerRow {
-  readonly kind: LedgerKind;
-  readonly name: string;
-  /** Tells rows of one name apart: the promise that a control must break, or the target of a fault. */
-  readonly of?: string;
+/**
+ * One thing that a test owes. `of` is the promise that a control must break, or the target of a fault. A row counts no runs,
+ * because a control is tried only until it is caught, and so the count would depend on the number of workers.
+ */
+export interface LedgerRow extends Row<LedgerKind> {
   /** How often a fault must be injected in one run. Default 1. */
   readonly times?: number;
-  /**
-   * Whether it has happened in at least one run. A count would depend on the number of workers, because a control is
-   * tried only until it has been caught.
-   */
-  readonly done: boolean;
 }
 
 /** Adds up the rows of several runs or parts. The sum does not depend on their order. */

@@ -102,7 +102,7 @@ function digestData(data: unknown, readText = (text: string): string => text): s
   const json = JSON.stringify(data, (_, value: unknown) => {
     if (typeof value === "string") return readText(value);
     if (typeof value === "bigint") return `${value}`;
-    if (value instanceof Map || value instanceof Set) return [...value];
+    if (value instanceof Map || value instanceof Set) return [...(value as Iterable<unknown>)];
     if (typeof value !== "object" || value === null || Array.isArray(value)) return value;
     return DESIGN_IDS.get(value) ?? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)));
   });
