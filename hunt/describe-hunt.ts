@@ -50,7 +50,8 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
   const { assertions, builds } = outcome.counts.tested ?? {};
   return {
     seed: request.seed,
-    runs,
+    runs: Math.min(runs, request.search.runs),
+    addedRuns: Math.max(0, runs - request.search.runs),
     scenarios: Object.fromEntries(entries.map(({ scenario, counts }) => [scenario, counts.seeds])),
     allowedHarms: allowedHarms.map((each) => ({
       harm: each.harm,
@@ -207,6 +208,14 @@ function printSearched(out: Terminal, outcome: HuntOutcome, verbose: boolean): v
   else if (!problems.some((problem) => isGap(problem) && problem.kind !== "not-done")) printTestedSummary(out, counts);
   printAssertions(out, counts.tested?.assertions, verbose);
   const runs = counted("run", counts.seeds, out.language);
+  const { addedRuns } = resultOfHunt(outcome);
+  if (addedRuns > 0)
+    printWrapped(
+      out,
+      `  ${out.say("hunt-added-runs", { runs: counted("run", addedRuns, out.language) })}`,
+      "    ",
+      out.dim,
+    );
   printKnown(out, outcome);
   if (outcome.isClean) {
     const unused = [...untried.map(({ scenario }) => scenario), ...findEmptyScenarios(outcome)];

@@ -4,7 +4,7 @@ import type { Attempt, SearchSummary } from "./search.ts";
 import type { RunOutcome } from "../explain/recording/run-outcome.ts";
 import type { Story } from "../explain/story/story.ts";
 import { UNTESTED_REASONS } from "../runs/judge/data-outcome.ts";
-import { sumLedger, type LedgerRow } from "../runs/results/ledger.ts";
+import { findOpenRows, sumLedger, type LedgerRow } from "../runs/results/ledger.ts";
 import { listOwedControls, needsControls, separateControls } from "./hunt-ledger.ts";
 import type { HuntPart } from "./hunt-part.ts";
 import type { HuntState } from "./hunt-state.ts";
@@ -34,6 +34,9 @@ import { KnownFindings } from "./known-findings.ts";
 import { findUnreached } from "./unreached-code.ts";
 import type { CoveredFunction } from "../loading/function-coverage.ts";
 
+/** Twice as many runs as most hunts need to try each basic kind of failure. A hunt that owes more by then is undecided. */
+const MAX_RUNS_WHILE_OWING = 40;
+
 export interface HuntRequest extends HuntPart {
   readonly design: Topology;
   /** The name or path of the design, as it appears in commands and case files. */
@@ -41,6 +44,8 @@ export interface HuntRequest extends HuntPart {
   readonly seed: number;
   /** Only a search whose `seconds` are Infinity never depends on a clock. */
   readonly search: { readonly runs: number; readonly seconds: number };
+  /** Whether a search that still owes something after its runs goes on, up to {@link MAX_RUNS_WHILE_OWING}. Default false. */
+  readonly addsRuns?: boolean;
   /** Whether the user has not chosen the limit of the search. The hunt then passes only with its whole checklist. */
   readonly hasDefaultLimit?: boolean;
   readonly shrinking: { readonly runs: number } & Pick<Shrinking, "seconds">;
@@ -134,9 +139,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const interrupted = request.interrupted?.aborted === true;
   const failed = search.decisive !== undefined && isUnjudged(search.decisive) ? search.decisive : undefined;
   const mayPass = found.length === 0 && failed === undefined;
-  const ledger = mayPass
-    ? sumLedger([...(request.ledger ?? []), ...listOwedControls(search), ...(plans?.listOwed(search) ?? [])])
-    : [];
+  const ledger = mayPass ? sumLedger([...(request.ledger ?? []), ...listOwedRuns(plans, search)]) : [];
   const summary = search.summarize(ledger);
   const attempt = failed ?? found[0]?.attempt ?? search.undecided;
   const withoutNew = knownRuns > 0 ? "nothing-new" : "nothing-found";
@@ -172,6 +175,11 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
     hasEndedAtFinding: collector.hasEnded && search.decisive !== undefined,
     hasAvoided: search.hasAvoided,
   };
+}
+
+/** Returns the rows of the ledger that further runs can close. */
+function listOwedRuns(plans: HuntPlans | undefined, search: Search): LedgerRow[] {
+  return [...listOwedControls(search), ...(plans?.listOwed(search) ?? [])];
 }
 
 function listPending(request: HuntRequest, search: Search, { checklist }: ChecklistProgress = {}): Message[] {
@@ -234,12 +242,21 @@ async function findCases(
       request.onStalled?.(attempt);
     },
   };
-  for (;;) {
+  const mayAddRun = (): boolean =>
+    request.addsRuns === true &&
+    search.runs < MAX_RUNS_WHILE_OWING &&
+    search.stalled === undefined &&
+    collector.listRanked().length === 0;
+  for (let limit = request.search.runs; ;) {
     const isTimeUp = startTimer(request.search.seconds - search.seconds);
-    const runs = Math.min(request.search.runs, plans.knownRuns);
+    const runs = Math.min(limit, plans.knownRuns);
     await search.run({ ...options, runs, isTimeUp });
-    const needsSurvey = search.decisive === undefined && search.runs === runs && runs < request.search.runs;
-    if (needsSurvey && !isTimeUp() && (await collector.examineRules()) && (await plans.complete(search))) continue;
+    const mayGoOn = search.decisive === undefined && search.runs === runs && (runs < limit || mayAddRun());
+    if (mayGoOn && !isTimeUp() && (await collector.examineRules()) && (await plans.complete(search))) {
+      // One run at a time, so that the number of runs does not depend on the number of workers.
+      if (runs === limit && findOpenRows(listOwedRuns(plans, search)).length > 0) limit++;
+      if (runs < limit) continue;
+    }
     const { decisive } = search;
     if (decisive === undefined) break;
     // The experiments for one rule cost as much as several items, so the rest of the checklist's opening comes first.

@@ -9,7 +9,10 @@ import type { UnreachedCode } from "../report/hunt/unreached.ts";
 /** What a hunt has tested: its runs and scenarios, and the allowed harms that it found. */
 export interface HuntResult {
   readonly seed: number;
+  /** The number of runs that were made, of those that were asked for. */
   readonly runs: number;
+  /** The number of further runs that the hunt has needed to try each basic kind of failure, and to catch its controls. */
+  readonly addedRuns: number;
   /** The number of runs of each scenario. */
   readonly scenarios: Readonly<Record<string, number>>;
   /** Harm to the data that breaks no promise of the design, and the number of runs that showed it. */

@@ -185,6 +185,8 @@ async function readSettings({ values, lists, words }: Arguments<typeof FORMS>, e
     ledger: oweKnownCases(known, knownCases),
     shard: shard === undefined ? undefined : parseShard(shard, process.env),
     hasDefaultLimit,
+    // What one part lacks, another may do.
+    addsRuns: shard === undefined,
     workers: numberOfWorkers(values.workers),
   };
   // The check creates the folder, which nobody has asked for if it is the default one.

@@ -43,6 +43,7 @@ export async function huntOnThisThread(
     ledger: oweKnownCases(known ?? [], knownCases),
     workers: 1,
     search: { runs, seconds: Infinity },
+    addsRuns: true,
     shrinking: { runs: tries },
     run: runNamed(design, `the hunt with seed ${seed}`),
     onCounted: (attempt) => recorder?.noteRun(attempt),

@@ -12,27 +12,10 @@ import { awaitsOtherShards } from "../../report/judge-suite.ts";
 import { findOpenRows, type LedgerRow } from "../../runs/results/ledger.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
-import { defineDesign, Mutex, onLocalDisks, openLog, tolerates } from "../../topologies/index.ts";
+import { tolerates } from "../../topologies/index.ts";
 import { folderWith } from "../programs/node/support/programs.ts";
+import { createStore } from "../runs/controls/stores.ts";
 import { saying } from "../support/saying.ts";
-
-function createStore(sync: boolean, fields = {}) {
-  return defineDesign({
-    operations: ["read", "write", "delete"],
-    place: () => onLocalDisks(["node-1"]),
-    async serve(host) {
-      const log = await openLog(host);
-      const lock = new Mutex();
-      return ({ op, key, value = null }) =>
-        lock.run(async () => {
-          if (op === "read") return { ok: true, value: log.read(key) };
-          await log.append([{ key, value }], { sync });
-          return { ok: true };
-        });
-    },
-    ...fields,
-  });
-}
 
 function huntStore(given: ReturnType<typeof createStore>, runs: number, more: Partial<HuntRequest> = {}) {
   const design = checkedTopology("store", given);
@@ -44,30 +27,39 @@ function huntStore(given: ReturnType<typeof createStore>, runs: number, more: Pa
 const BOUNDED_LOSS = { promises: ["values-written", "linearizable", { property: "loss-bounded", bound: SECOND }] };
 
 test.each([
-  [1, {}, /[^;]*power-loss/],
-  [12, BOUNDED_LOSS, /disk-stall/],
-])("a hunt of %i runs does not pass a store that never syncs", async (runs, fields, name) => {
-  const hunting = hunt(createStore(false, fields), { runs, tries: 0, cases: folderWith({}) });
-  await expect(hunting).rejects.toThrow(saying("ledger-open-checklist", { name }));
+  [1, {}],
+  [12, BOUNDED_LOSS],
+])("a hunt of %i runs goes on, and finds that a store never syncs", async (runs, fields) => {
+  const hunting = hunt(createStore("unsynced", fields), { runs, tries: 0, cases: folderWith({}) });
+  await expect(hunting).rejects.toThrow(saying("story-title-lost-write"));
+});
+
+test("a short hunt of a correct store adds the runs that a pass needs, with any number of workers", async () => {
+  const { runs, addedRuns } = await hunt(createStore(), { runs: 3 });
+  expect([runs, addedRuns > 0]).toEqual([3, true]);
+  const together = await huntStore(createStore(), 3, { addsRuns: true, workers: 3 });
+  expect(together).toMatchObject({ verdict: "nothing-found", runs: runs + addedRuns });
+});
+
+test("a hunt adds no run once its time is up, and is undecided", async () => {
+  const outcome = await huntStore(createStore(), 1, { addsRuns: true, search: { runs: 1, seconds: 0 } });
+  expect(outcome).toMatchObject({ verdict: "undecided", runs: 0 });
 });
 
 test("a hunt owes no failure that its design does not tolerate", async () => {
-  const { ledger } = await huntStore(createStore(true, { faultModel: tolerates("kill") }), 1);
+  const { ledger } = await huntStore(createStore(undefined, { faultModel: tolerates("kill") }), 1);
   expect(ledger.filter(({ kind }) => kind === "checklist").map(({ name }) => name)).toEqual(["kill"]);
 });
 
 test("the failures of a resumed hunt add up to a pass", async () => {
-  const first = await huntStore(createStore(true), 1);
+  const first = await huntStore(createStore(), 1);
   expect(first.verdict).toBe("undecided");
-  const second = await huntStore(createStore(true), 19, { earlier: first.state });
+  const second = await huntStore(createStore(), 19, { earlier: first.state });
   expect([second.verdict, findOpenRows(second.ledger)]).toEqual(["nothing-found", []]);
 });
 
 test("a pass has caught its controls, and is the same with any number of workers", async () => {
-  const [alone, together] = [
-    await huntStore(createStore(true), 20),
-    await huntStore(createStore(true), 20, { workers: 3 }),
-  ];
+  const [alone, together] = [await huntStore(createStore(), 20), await huntStore(createStore(), 20, { workers: 3 })];
   expect(alone).toMatchObject({ verdict: "nothing-found", findings: [] });
   expect(alone.ledger).toContainEqual({ kind: "control", name: "lost-write", done: true });
   expect(huntJson(together, "en")).toBe(huntJson(alone, "en"));
@@ -79,7 +71,7 @@ test("a pass has caught its controls, and is the same with any number of workers
 
 test("a hunt whose checks cannot see a loss is undecided, until another part has seen one", async () => {
   const promises = ["values-written", { property: "loss-bounded", bound: 3600 * SECOND }];
-  const blind = await huntStore(createStore(false, { promises }), 20, { shard: { index: 1, of: 2 } });
+  const blind = await huntStore(createStore("unsynced", { promises }), 20, { shard: { index: 1, of: 2 } });
   expect(blind.verdict).toBe("undecided");
   expect(findOpenRows(blind.ledger)).toContainEqual({ kind: "control", name: "lost-write", done: false });
   const report = huntReport(blind, new Date());
@@ -95,6 +87,6 @@ test("a hunt whose checks cannot see a loss is undecided, until another part has
 
 test("a built-in design needs no controls", async () => {
   const design = topologyNamed("single");
-  const { ledger } = await huntStore(createStore(true), 2, { design, run: runOnThisThread(design) });
+  const { ledger } = await huntStore(createStore(), 2, { design, run: runOnThisThread(design) });
   expect(new Set(ledger.map(({ kind }) => kind))).toEqual(new Set(["checklist"]));
 });
