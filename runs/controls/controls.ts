@@ -13,7 +13,7 @@ import { isBinding, promiseStatuses } from "../judge/promise-status.ts";
 import type { LedgerRow } from "../results/ledger.ts";
 import { total } from "../results/tested.ts";
 import type { RunReport } from "../run.ts";
-import type { PromiseName } from "../scenario.ts";
+import type { Finding, PromiseName } from "../scenario.ts";
 import { WorkloadJudgement } from "../workloads/workload-judgement.ts";
 
 /**
@@ -52,9 +52,27 @@ async function tryLostWrite({ evidence, ledger, repeat }: ControlledRun): Promis
   const isPromised = listBinding(OF_DATA, evidence).some(forbidsRollback);
   const crashes = (evidence.strikes ?? []).filter(({ kind }) => definitionOf(kind).crash === true);
   if (!isPromised || crashes.length === 0 || isCaught(ledger, "lost-write")) return [];
-  const { findings } = await repeat(Math.max(...crashes.map(({ from }) => from)));
-  const done = findings.some(({ promise }) => OF_DATA.some((each) => each === promise));
-  return [rowOf("lost-write", done)];
+  const at = Math.max(...crashes.map(({ from }) => from));
+  const { findings, operations, failure } = await repeat(at);
+  if (isDataBroken(findings)) return [rowOf("lost-write", true)];
+  // The rollback restarts every node, and the unknown outcomes of that outage can explain an empty store. If no value has
+  // outlived the rollback, the history of the original run can show instead whether its reads would have missed theirs.
+  if (failure !== undefined || listReadsAcross(at, operations).size > 0) return [rowOf("lost-write", false)];
+  const reads = listReadsAcross(at, evidence.operations);
+  const tampered = judgeTampered(evidence, (each) => (reads.has(each) ? { ...each, value: null } : each));
+  return [rowOf("lost-write", isDataBroken(tampered.findings))];
+}
+
+function isDataBroken(findings: readonly Finding[]): boolean {
+  return findings.some(({ promise }) => OF_DATA.some((each) => each === promise));
+}
+
+/** Returns the reads of registers after a true time that returned a value which was acknowledged before that time. */
+function listReadsAcross(at: number, operations: readonly RecordedOperation[]): Set<RecordedOperation> {
+  const earlier = listChanges(operations).filter(({ op, completed }) => op === "write" && completed < at);
+  const values = new Set(earlier.map(({ key, value }) => JSON.stringify([key, value])));
+  const later = operations.filter(({ op, outcome, invoked }) => op === "read" && outcome === "ok" && invoked > at);
+  return new Set(later.filter(({ key, value }) => values.has(JSON.stringify([key, value]))));
 }
 
 /** A promise that excepts the unreplicated tail, or holds only between failovers, lets a new primary begin without data. */

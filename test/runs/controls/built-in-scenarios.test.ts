@@ -8,7 +8,7 @@ import { modesOf } from "../../../runs/suite.ts";
 import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { fitScenario } from "../../../scenarios/fitted.ts";
 import { suites } from "../../../scenarios/suites/suites.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { surveyDesign, type DesignSurvey } from "../../../scenarios/survey/design-survey.ts";
 
 const MAX_SEEDS = 30;
 const OF_DATA = ["linearizable", "durable"];
@@ -19,9 +19,9 @@ const modes = modesOf(suites.get("ci"), scenarios)
   .filter(({ topology }) => topologyNamed(topology).promises.some(({ property }) => OF_DATA.includes(property)))
   .filter((mode, _, all) => all.find(({ scenario }) => scenario === mode.scenario) === mode);
 
-const surveys = new Map();
+const surveys = new Map<string, Promise<DesignSurvey>>();
 
-test.for(modes.map((mode) => [mode.scenario.name, mode.topology, mode.scenario]))(
+test.for(modes.map((mode) => [mode.scenario.name, mode.topology, mode.scenario] as const))(
   "%s catches its positive controls on %s",
   async ([, id, scenario]) => {
     const design = topologyNamed(id);

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
+import type { SuiteReport } from "../../../report/suite-report.ts";
 import { answer, bundled } from "../../cli/support/faultline.ts";
 import { saying } from "../../support/saying.ts";
 
@@ -18,7 +19,7 @@ function save(name: string, scenario: object): string {
 async function run(words: string) {
   const path = join(folder, "report.json");
   const { code } = await answer(`run ${words} --workers 1 --reporter json=${path}`);
-  return { code, entries: JSON.parse(readFileSync(path, "utf8")).entries };
+  return { code, entries: (JSON.parse(readFileSync(path, "utf8")) as SuiteReport).entries };
 }
 
 const PAUSE = { fault: "pause", lasts: 20_000_000 };
@@ -49,7 +50,7 @@ test("the rows of parts add up: one part injects the fault that the other misses
   const codes = [];
   for (let seed = 1; codes.length < 2 || codes.at(-1) === codes.at(-2); seed++)
     codes.push((await run(`${path} --design single --seed ${seed}`)).code);
-  expect(codes.slice(-2).sort()).toEqual([0, 2]);
+  expect(new Set(codes)).toEqual(new Set([0, 2]));
   const words = `run ${path} --design single --seed-base ${codes.length - 1} --seeds 2 --workers 1`;
   for (const part of [1, 2]) await answer(`${words} --shard ${part}/2 --blob ${join(folder, `part-${part}`)}`);
   expect((await answer(`merge ${join(folder, "part-1")} ${join(folder, "part-2")}`)).code).toBe(0);

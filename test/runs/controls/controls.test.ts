@@ -1,20 +1,24 @@
 // @module-tag slow
 import { describe, expect, test } from "vitest";
+import type { RandomStream } from "../../../host/random.ts";
+import type { RunReport } from "../../../runs/run.ts";
 import { canaryClient, MILLISECOND as MS, reader, SECOND, setClients, writer } from "../../../scenarios/index.ts";
-import { tolerates } from "../../../topologies/index.ts";
-import { createStore, testPlan } from "./stores.ts";
+import { failed, openLog, tolerates } from "../../../topologies/index.ts";
+import { createStore, testPlan, type Request } from "./stores.ts";
 
-const writing = (random, more = {}) =>
+type Random = (purpose: string) => RandomStream;
+
+const writing = (random: Random, more = {}) =>
   writer("writer", random("writer"), { keys: 3, steps: 25, pause: [0, MS], bytes: [8, 16], deleteOneIn: 0, ...more });
-const reading = (random, more = {}) =>
+const reading = (random: Random, more = {}) =>
   reader("reader", random("reader"), { keys: 3, steps: 25, pause: [0, 2 * MS], ...more });
 const powerLoss = (more = {}) => ({ fault: "power-loss", on: "primary", at: 200 * MS, lasts: 50 * MS, ...more });
 /** This harmless fault takes effect in every run, so that "no fault had an effect" is never the reason. */
 const PAUSE = { fault: "pause", on: "primary", at: 5 * MS, lasts: 5 * MS };
 const planWith =
   (fields = {}) =>
-  (random) => ({ clients: [writing(random), reading(random)], ...fields });
-const afterPause = (fault, more = {}) => planWith({ faults: [PAUSE, fault], ...more });
+  (random: Random) => ({ clients: [writing(random), reading(random)], ...fields });
+const afterPause = (fault: object, more = {}) => planWith({ faults: [PAUSE, fault], ...more });
 const COMPLETE = { cluster: { replicas: 0 }, disks: { local: "ssd" }, network: "rack", mount: {}, limit: 300 * SECOND };
 
 describe("a test that can see the flaw fails, and passes the correct twin", () => {
@@ -29,7 +33,9 @@ describe("a test that can see the flaw fails, and passes the correct twin", () =
     [
       "a reader of few keys",
       "dropping",
-      (random) => ({ clients: [writing(random, { keys: 100, steps: 60 }), reading(random, { keys: 2, steps: 60 })] }),
+      (random: Random) => ({
+        clients: [writing(random, { keys: 100, steps: 60 }), reading(random, { keys: 2, steps: 60 })],
+      }),
     ],
   ])("%s", async ([, flaw, plan]) => {
     expect((await testPlan(plan, createStore(flaw), 6)).result).toBe("fails");
@@ -44,15 +50,15 @@ describe("a test that can see the flaw fails, and passes the correct twin", () =
 
 describe("a test that could not have seen the flaw is undecided", () => {
   const neverSent = { step: { event: "compaction-begun" }, nth: 1 };
-  const overwriting = (random) => writing(random, { keys: 2, steps: 60, pause: [5 * MS, 10 * MS] });
-  const ofBound = (property) => ({ promises: ["values-written", { property, bound: SECOND }] });
+  const overwriting = (random: Random) => writing(random, { keys: 2, steps: 60, pause: [5 * MS, 10 * MS] });
+  const ofBound = (property: string) => ({ promises: ["values-written", { property, bound: SECOND }] });
 
   test.for([
     ["the fault's time is in milliseconds", planWith({ faults: [powerLoss({ at: 200 })] }), "control lost-write"],
     ["the final reads are off", planWith({ faults: [powerLoss({ at: 0 })], healing: undefined }), "control lost-write"],
     [
       "a writer overwrites the loss",
-      (r) => ({ clients: [overwriting(r)], faults: [powerLoss({ at: 100 * MS })] }),
+      (r: Random) => ({ clients: [overwriting(r)], faults: [powerLoss({ at: 100 * MS })] }),
       "control lost-write",
     ],
     [
@@ -79,7 +85,7 @@ describe("a test that could not have seen the flaw is undecided", () => {
     expect(open).toContain(row);
   });
 
-  const lateWriter = (random) => writing(random, { steps: 5, pause: [100 * MS, 200 * MS] });
+  const lateWriter = (random: Random) => writing(random, { steps: 5, pause: [100 * MS, 200 * MS] });
   test.for([
     ["the run is shorter than the bound", planWith(), ofBound("staleness-bounded")],
     [
@@ -98,7 +104,10 @@ describe("a test that could not have seen the flaw is undecided", () => {
       planWith(),
       { promises: ["values-written", { property: "linearizable", between: "failovers" }] },
     ],
-    ["the reader ends before the first write", (random) => ({ clients: [lateWriter(random), reading(random)] })],
+    [
+      "the reader ends before the first write",
+      (random: Random) => ({ clients: [lateWriter(random), reading(random)] }),
+    ],
   ])("stale replicas, but %s", async ([, plan, fields]) => {
     const { result, open } = await testPlan(plan, createStore("unreplicated", fields));
     expect(result).toBe("undecided");
@@ -107,15 +116,15 @@ describe("a test that could not have seen the flaw is undecided", () => {
 
   const sets = { clients: 1, steps: 30, pause: [0, MS], readFrom: "primary", keys: 1, readOneIn: 3 };
   test.for([
-    ["nobody reads before the end", (random) => ({ clients: [writing(random)] }), "control dropped-write"],
+    ["nobody reads before the end", (random: Random) => ({ clients: [writing(random)] }), "control dropped-write"],
     [
       "one key is written",
-      (r) => ({ clients: [writing(r, { keys: 1 })], faults: [powerLoss()] }),
+      (r: Random) => ({ clients: [writing(r, { keys: 1 })], faults: [powerLoss()] }),
       "control dropped-write",
     ],
     [
       "the design lacks sets",
-      (r) => ({ clients: [writing(r, { steps: 5 }), reading(r), ...setClients(r("set"), sets)] }),
+      (r: Random) => ({ clients: [writing(r, { steps: 5 }), reading(r), ...setClients(r("set"), sets)] }),
       "operation add",
     ],
   ])("dropped writes, but %s", async ([, plan, row]) => {
@@ -126,7 +135,10 @@ describe("a test that could not have seen the flaw is undecided", () => {
 
   test("a canary is the remedy for a writer that overwrites", async () => {
     const canary = canaryClient({ keys: 4, span: 100 * MS });
-    const plan = (random) => ({ clients: [overwriting(random), canary], faults: [powerLoss({ at: 100 * MS })] });
+    const plan = (random: Random) => ({
+      clients: [overwriting(random), canary],
+      faults: [powerLoss({ at: 100 * MS })],
+    });
     expect((await testPlan(plan, createStore())).result).toBe("passes");
     expect((await testPlan(plan, createStore("unsynced"), 8)).result).toBe("fails");
   });
@@ -142,6 +154,39 @@ test("a pass has caught each control, and counts the writes that were read back"
   expect(tested.writes).toEqual({ acknowledged: 5, readBack: 4 });
   const controls = tested.ledger.filter(({ kind, done }) => kind === "control" && done).map(({ name }) => name);
   expect(new Set(controls)).toEqual(new Set(["lost-write", "dropped-write", "stale-read"]));
+});
+
+test("a store that stops serving after the rollback catches the control, but one that keeps its data elsewhere does not", async () => {
+  const plan = { faults: [powerLoss({ at: 100 * MS })] };
+  const { serve } = createStore();
+  // The rollback empties the log of a node that has been started before, which this store refuses.
+  const wary = createStore(undefined, {
+    async serve(host, config) {
+      const isEmptied = host.incarnation > 1 && (await openLog(host)).entries.length === 0;
+      return isEmptied ? () => failed("unavailable", "the log is gone") : serve(host, config);
+    },
+  });
+  expect((await testPlan(plan, wary, 1)).result).toBe("passes");
+  const elsewhere = new WeakMap<object, Map<string, string>>();
+  const { open } = await testPlan(
+    plan,
+    createStore(undefined, {
+      async serve(host, config) {
+        const [log, data] = [
+          await openLog(host),
+          elsewhere.get(config) ?? elsewhere.set(config, new Map()).get(config),
+        ];
+        return async ({ op, key, value = null }: Request) => {
+          if (op === "read") return { ok: true, value: data.get(key) ?? null };
+          data.set(key, value);
+          await log.append([{ key }]);
+          return { ok: true };
+        };
+      },
+    }),
+    1,
+  );
+  expect(open).toContain("control lost-write");
 });
 
 test("a control is tried only until it is caught, and changes nothing in the run that is reported", async () => {
@@ -169,11 +214,12 @@ test("destroying the only disk loses writes of the default clients in every seed
 });
 
 describe("a later fault beyond the fault model excuses no earlier harm", () => {
-  const wipe = (at) => ({ fault: "wipe", on: "primary", at, lasts: MS });
+  const wipe = (at: number) => ({ fault: "wipe", on: "primary", at, lasts: MS });
 
   test("a stale read before it breaks its promise", async () => {
     const plan = planWith({ unbounded: true, faults: [wipe(200 * MS)] });
-    const [{ verdict, data }] = (await testPlan(plan, createStore("unreplicated"), 1)).reports;
+    const [report] = (await testPlan(plan, createStore("unreplicated"), 1)).reports;
+    const { verdict, data } = report as RunReport;
     expect(verdict).toBe("violated");
     const harm = data.harms.find((each) => each.harm === "stale-reads");
     expect(harm).toMatchObject({ allowed: false });

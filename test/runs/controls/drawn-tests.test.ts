@@ -2,9 +2,12 @@
 /** Draws tests as users might write them, careless ones too, for three broken stores and their correct twin. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
+import type { RunReport } from "../../../runs/run.ts";
+import type { RandomStream } from "../../../scenarios/index.ts";
 import { canaryClient, MILLISECOND as MS, reader, SECOND, writer } from "../../../scenarios/index.ts";
 import { plansToTry } from "../../support/thorough.ts";
-import { createStore, testPlan } from "./stores.ts";
+import { createStore, testPlan, type Flaw } from "./stores.ts";
 
 const pause = fc.constantFrom([0, MS], [5 * MS, 10 * MS], [100 * MS, 200 * MS]);
 const activity = fc.record({ keys: fc.constantFrom(1, 3, 30), steps: fc.constantFrom(3, 25), pause });
@@ -33,10 +36,12 @@ const userTest = fc
   // The default clients work until the last fault, and a plan is refused if their pauses exceed its limit.
   .filter(({ clients, fields }) => clients !== null || fields.faults.every(({ at = 0 }) => at < SECOND));
 
-function planOf({ clients, fields }) {
+type UserTest = typeof userTest extends fc.Arbitrary<infer Drawn> ? Drawn : never;
+
+function planOf({ clients, fields }: UserTest) {
   if (clients === null) return { ...fields };
   const { writes, reads, hasCanary } = clients;
-  return (random) => ({
+  return (random: (purpose: string) => RandomStream) => ({
     ...fields,
     clients: [
       writer("writer", random("writer"), { ...writes, bytes: [8, 16], deleteOneIn: 0 }),
@@ -46,11 +51,12 @@ function planOf({ clients, fields }) {
   });
 }
 
-const isWrite = ({ by, op, outcome }) => by === "client" && op === "write" && outcome === "ok";
-const returns = (write) => (read) => read.readOnly && read.outcome === "ok" && read.value === write.value;
+const isWrite = ({ by, op, outcome }: RecordedOperation) => by === "client" && op === "write" && outcome === "ok";
+const returns = (write: RecordedOperation) => (read: RecordedOperation) =>
+  read.readOnly && read.outcome === "ok" && read.value === write.value;
 
 /** These conditions use only the history, and not the controls, so they can contradict the controls. */
-const COULD_SEE = {
+const COULD_SEE: Record<Flaw, (report: RunReport) => boolean> = {
   /** A write from before a power loss was read after it. */
   unsynced: ({ operations, faults }) =>
     faults.some(
@@ -79,22 +85,25 @@ const COULD_SEE = {
   },
 };
 
-const IS_ASKED = {
+const IS_ASKED: Record<Flaw, (drawn: UserTest) => boolean> = {
   unsynced: ({ fields }) => fields.faults.some((each) => each.fault === "power-loss"),
   unreplicated: ({ clients }) => clients?.reads !== null,
   dropping: () => true,
 };
 
-test.for(Object.keys(COULD_SEE))("a store that is %s passes only a test that could have seen it", async (flaw) => {
-  const results = new Set();
-  const property = fc.asyncProperty(userTest.filter(IS_ASKED[flaw]), async (drawn) => {
-    const { result, reports } = await testPlan(planOf(drawn), createStore(flaw), drawn.seeds);
-    results.add(result);
-    if (result === "passes") expect(reports.some(COULD_SEE[flaw])).toBe(true);
-  });
-  await fc.assert(property, { numRuns: plansToTry(25, 200) });
-  expect(results).toContain("undecided");
-});
+test.for(Object.keys(COULD_SEE) as Flaw[])(
+  "a store that is %s passes only a test that could have seen it",
+  async (flaw) => {
+    const results = new Set();
+    const property = fc.asyncProperty(userTest.filter(IS_ASKED[flaw]), async (drawn) => {
+      const { result, reports } = await testPlan(planOf(drawn), createStore(flaw), drawn.seeds);
+      results.add(result);
+      if (result === "passes") expect(reports.some(COULD_SEE[flaw])).toBe(true);
+    });
+    await fc.assert(property, { numRuns: plansToTry(25, 200) });
+    expect(results).toContain("undecided");
+  },
+);
 
 test("a correct store fails no test", async () => {
   const results = new Set();

@@ -2,6 +2,7 @@
 import type { ScenarioFile } from "../../../library/test/index.ts";
 import { openTestLedger, SeedTest } from "../../../library/test/seed-test.ts";
 import { designNamed, registered, scenarioOf } from "../../../loading/subjects.ts";
+import type { RunReport } from "../../../runs/run.ts";
 import { fitWithoutSurvey } from "../../../scenarios/fitted.ts";
 import { defineDesign, Mutex, onLocalDisks, openLog, type Design } from "../../../topologies/index.ts";
 
@@ -12,6 +13,12 @@ import { defineDesign, Mutex, onLocalDisks, openLog, type Design } from "../../.
  */
 export type Flaw = "unsynced" | "unreplicated" | "dropping";
 
+export interface Request {
+  readonly op: string;
+  readonly key: string;
+  readonly value?: string | null;
+}
+
 export function createStore(flaw?: Flaw, fields: Partial<Design> = {}): Design {
   return defineDesign({
     operations: ["read", "write", "delete"],
@@ -19,12 +26,11 @@ export function createStore(flaw?: Flaw, fields: Partial<Design> = {}): Design {
     async serve(host) {
       const [log, turns] = [await openLog(host), new Mutex()];
       let writes = 0;
-      return (request) =>
+      return ({ op, key, value = null }: Request) =>
         turns.run(async () => {
-          if (request.op === "read") return { ok: true, value: log.read(request.key) };
+          if (op === "read") return { ok: true, value: log.read(key) };
           const isDropped = flaw === "dropping" && ++writes % 10 === 0;
-          const entry = { key: request.key, value: request.value ?? null };
-          if (!isDropped) await log.append([entry], { sync: flaw !== "unsynced" });
+          if (!isDropped) await log.append([{ key, value }], { sync: flaw !== "unsynced" });
           return { ok: true };
         });
     },
@@ -39,7 +45,7 @@ export async function testPlan(plan: Plan, given: Design | string, seeds = 4) {
   const id = registered(given);
   const [scenario, design] = [await scenarioOf({ plan }), await designNamed(id)];
   const test = new SeedTest(fitWithoutSurvey(scenario, design), id, design, openTestLedger(scenario, id, [design]));
-  const reports = [];
+  const reports: RunReport[] = [];
   for (let seed = 1; seed <= seeds; seed++) reports.push((await test.run(seed)).report);
   const { problems, tested } = test;
   const isFailed = reports.some(({ verdict }) => verdict === "violated" || verdict === "failed");
