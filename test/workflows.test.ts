@@ -5,6 +5,12 @@ import { parse } from "yaml";
 
 const ROOT = join(import.meta.dirname, "..");
 
+interface Job {
+  readonly if: string;
+  readonly env: { readonly PUBLISHES: string };
+  readonly steps: readonly { readonly id?: string; readonly if: string }[];
+}
+
 test.each([".github", "deploy", "cli/project/templates"])("no workflow in %s lets npx download a package", (folder) => {
   const workflows = readdirSync(join(ROOT, folder), { recursive: true, encoding: "utf8" })
     .filter((file) => /\.ya?ml$/.test(file))
@@ -14,8 +20,11 @@ test.each([".github", "deploy", "cli/project/templates"])("no workflow in %s let
 });
 
 test("the report is published only if the repository asks for that", () => {
-  const { merge, publish } = parse(readFileSync(join(ROOT, "deploy/github/faultline.yml"), "utf8")).jobs;
-  const upload = merge.steps.find((step: { id?: string }) => step.id === "page");
+  const { jobs } = parse(readFileSync(join(ROOT, "deploy/github/faultline.yml"), "utf8")) as {
+    jobs: { merge: Job; publish: Job };
+  };
+  const { merge, publish } = jobs;
+  const [upload] = merge.steps.filter((step) => step.id === "page");
   const listConditions = (expression: string) => expression.replaceAll(/^\$\{\{ | \}\}$/g, "").split(/\s&&\s/);
   expect(listConditions(merge.env.PUBLISHES)).toContain("vars.FAULTLINE_PUBLISH == 'true'");
   expect(listConditions(upload.if)).toContain("env.PUBLISHES == 'true'");

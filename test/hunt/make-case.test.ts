@@ -26,7 +26,7 @@ const casesIn = (folder: string): Case[] => readdirSync(folder).map((name) => re
 const scenario = write(
   "writes.mjs",
   `const steps = [..."12345678"].map((key) => ({ wait: 0, operation: { op: "write", key, value: key, bytes: 0 } }));
-   export default { plan: { cluster: { replicas: 0 }, clients: [{ name: "writer", workload: "register", steps }] } };`,
+   export default { plan: { cluster: { replicas: 0 }, healing: undefined, clients: [{ name: "writer", workload: "register", steps }] } };`,
 );
 
 /** Writes a design that runs `onWrite` after it has counted a write, and has an invariant for each limit. */

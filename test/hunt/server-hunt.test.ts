@@ -38,8 +38,8 @@ let crashed: ReturnType<typeof runSerial> | undefined;
 async function runAlike({ seed }: Plan) {
   crashed ??= surveySerial().then(({ survey }) => {
     const design = createStore();
-    const { items } = huntSchedule(design, survey).planChecklist(1);
-    const item = items.find(({ kind }) => kind === "check-recovery");
+    const { items = [] } = huntSchedule(design, survey).planChecklist(1) ?? {};
+    const [item] = items.filter(({ kind }) => kind === "check-recovery");
     return runSerial(drawPlan(item.scenario, design.id, item.seed));
   });
   return { ...(await crashed), seed };

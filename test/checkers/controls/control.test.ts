@@ -81,7 +81,7 @@ describe.each([...models.keys()])("model %s", (name) => {
   const [sound = [], blind = []] = HISTORIES[name] ?? REGISTER;
 
   test("accepts a history whose control is caught", () => {
-    expect(judged(name, sound)).toMatchObject({ verdict: "valid", control: expect.any(String) });
+    expect(judged(name, sound)).toMatchObject({ verdict: "valid", control: expect.any(String) as string });
   });
 
   test("does not accept one that a broken store would have produced too", () => {

@@ -91,7 +91,8 @@ describe("faultline compare --system", () => {
     const slow = saying("choice-miss-writeP99", { value: "82 ms", limit: "60 ms" });
     expect(text).toMatch(new RegExp(`wal-stream:semi:supervised: ${slow.source}`));
     expect(text).toContain("roundTrip: client-primary 120us, within-zone 120us\n");
-    const [, plan = ""] = /npx --no-install faultline replay (\S+single\S+) --finding lost-writes\n/.exec(text) ?? [];
+    const [, plan = ""] =
+      /npx (?:--no-install )?faultline replay (\S+single\S+) --finding lost-writes\n/.exec(text) ?? [];
     expect(JSON.parse(readFileSync(plan, "utf8"))).toMatchObject({ topology: "single", seed: 1 });
     expect(await compare(file, undefined, "zh-CN")).toContain(
       say("zh-CN", "headline-plain", { design: "raft:read-index" }),

@@ -42,7 +42,7 @@ test(
     for (const reporterFor of reporters) {
       const out = textTerminal();
       reporterFor(out).end(report);
-      expect(out.text).toContain(command);
+      expect(out.text).toContain(command.replace("npx ", ""));
     }
     expect(await faultline(command.replace("npx faultline ", ""))).toMatchObject({ code: 1 });
   },

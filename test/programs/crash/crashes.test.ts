@@ -265,13 +265,13 @@ describe("a pass needs a positive control", () => {
 
   test("which the report names, with the file system", async () => {
     expect(await crashTest(store)).toMatchObject({
-      control: expect.stringContaining("rolled back"),
+      control: expect.stringContaining("rolled back") as string,
       fileSystem: "ext4",
     });
   });
 
   test("which is a damaged file, if check looks only for damage", async () => {
-    const { control } = await crashTest(checkedBy(async (path) => JSON.parse((await textOf(path)) ?? "{}")));
+    const { control } = await crashTest(checkedBy(async (path) => JSON.parse((await textOf(path)) ?? "{}") as unknown));
     expect(control).toContain("garbage");
   });
 
