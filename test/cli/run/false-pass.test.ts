@@ -37,10 +37,11 @@ describe("runs that tested nothing", () => {
       say("en", "gap-fault-no-role", { class: "pause", planned, lacks: "leader" });
     expect(code).toBe(2);
     const judged = saying("tested-judged", { names: "linearizable, values-written" });
-    const succeeded = saying("tested-succeeded", { attempted: 180 });
-    expect(out).toMatch(pattern`untested +2\n +promises +2 +${judged}\n +ops +180 +${succeeded}`);
+    // Each of the two runs has 90 operations of the default clients and 4 writes of the canary.
+    const succeeded = saying("tested-succeeded", { attempted: 188 });
+    expect(out).toMatch(pattern`untested +2\n +promises +2 +${judged}\n +ops +188 +${succeeded}`);
     expect(out).toMatch(new RegExp(pattern`^::warning .*::${reason(2)}$`, "m"));
-    expect(readFileSync(at("junit.xml"), "utf8")).toMatch(pattern`<skipped [^>]*${reason(2)}[^]*ops 180 ${succeeded}`);
+    expect(readFileSync(at("junit.xml"), "utf8")).toMatch(pattern`<skipped [^>]*${reason(2)}[^]*ops 188 ${succeeded}`);
     expect(JSON.parse(readFileSync(at("report.json"), "utf8"))).toMatchObject({
       verdict: "undecided",
       entries: [{ data: { state: "untested", reason: "no-fault" } }],
