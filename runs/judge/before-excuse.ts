@@ -13,9 +13,10 @@ export function judgeWithEarlierPart(evidence: Evidence): RunJudgement {
   const added = earlier.findings.filter(({ kind, operation }) => !known.has(`${kind} ${operation}`));
   const harms = whole.harms.map((harm) => {
     const first = earlier.harms.find((each) => each.harm === harm.harm);
-    return first === undefined || !harm.allowed
-      ? harm
-      : { ...first, count: harm.count, ...(harm.all && { all: true as const }) };
+    if (first === undefined || !harm.allowed) return harm;
+    // An earlier instance that broke no promise must not hide the clearest instance of the whole run.
+    const { evidence: shown } = first.allowed ? harm : first;
+    return { ...first, count: harm.count, evidence: shown, ...(harm.all && { all: true as const }) };
   });
   return { ...whole, findings: [...added, ...whole.findings].sort((a, b) => a.time - b.time), harms };
 }
