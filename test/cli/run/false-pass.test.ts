@@ -90,7 +90,8 @@ describe("a saved case", { tags: ["slow"] }, () => {
 
   test.each([
     ["its design is missing", () => save("./gone.mjs"), 254],
-    ["its design lacks its operations", () => save(design(`operations: ["txn"]`)), 2],
+    // The final reads would send a transaction, which this design only declares.
+    ["its design lacks its operations", () => save(design(`operations: ["txn"]`), "{ healing: undefined }"), 2],
   ])("is no pass if %s", async (_, kept, code) => {
     expect((await answer(`run --cases ${await kept()}`)).code).toBe(code);
   });
