@@ -25,7 +25,6 @@ export const MINIFY = {
         keepNames: { function: true, class: true },
         // Joined statements would share one line.
         sequences: false,
-        joinVars: false,
       },
       mangle: { keepNames: true, toplevel: true },
     });
@@ -51,7 +50,8 @@ export const BREAK_LINES = {
 };
 
 /**
- * Returns the offsets in minified code at which a line should end: after each statement, and within long literals.
+ * Returns the offsets in minified code at which a line should end: after each statement and each variable, and
+ * within long literals.
  *
  * @param {string} code
  */
@@ -76,6 +76,9 @@ function findLineEnds(code) {
     BlockStatement: ({ body }) => breakAfter(body),
     ClassBody: ({ body }) => breakAfter(body),
     SwitchCase: ({ consequent }) => breakAfter(consequent),
+    VariableDeclaration: ({ declarations }) => {
+      for (const { start } of declarations.slice(1)) places.add(start);
+    },
     ArrayExpression: (list) => breakLiteral(list, list.elements),
     ObjectExpression: (object) => breakLiteral(object, object.properties),
   }).visit(parseSync("bundle.js", code).program);
