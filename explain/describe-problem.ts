@@ -1,9 +1,8 @@
 import type { Message } from "../host/text/message.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
 import type { Gap } from "../runs/results/gaps.ts";
-import type { LedgerRow } from "../runs/results/ledger.ts";
+import { findControl, type LedgerRow } from "../runs/results/ledger.ts";
 import type { MissedFaults } from "../runs/results/tested.ts";
-import { CONTROLS } from "../runs/controls/controls.ts";
 import { listNamed, type Counts } from "../runs/results/tally.ts";
 import { isForeseen, type BrokenRule, type Expectation, type Finding } from "../runs/scenario.ts";
 import { checkedMessage, type MessageId } from "../messages/english.ts";
@@ -158,10 +157,11 @@ export function gapMessage(gap: Gap): Message {
 
 /** Says what a test still owes, and how to provide it. */
 export function openRowMessage(
-  { kind, name, of = "", times = 1 }: LedgerRow,
+  row: LedgerRow,
   { reason = "not-due", lacks = "" }: Partial<Pick<MissedFaults, "reason" | "lacks">> = {},
 ): Message {
-  const control = CONTROLS.find((each) => kind === "control" && each === name);
+  const { kind, name, of = "", times = 1 } = row;
+  const control = findControl(row);
   if (control !== undefined)
     return checkedMessage(of === "" ? `control-missed-${control}` : "control-missed-of", { of });
   const id: MessageId = kind === "fault" ? `ledger-fault-${reason}` : `ledger-open-${kind}`;

@@ -1,8 +1,8 @@
 /** Puts into words what runs tested. The terminal, JUnit, GitHub's summary and a replay print the same lines. */
 
 import type { Message } from "../host/text/message.ts";
-import { CONTROLS } from "../runs/controls/controls.ts";
 import { missesByClass } from "../runs/results/gaps.ts";
+import { CONTROLS, findControl } from "../runs/results/ledger.ts";
 import type { Counts } from "../runs/results/tally.ts";
 import { countConflicts, findEmptyNodes, findIdleInvariants, total, type Tested } from "../runs/results/tested.ts";
 import { isConflict } from "../topologies/operations/conflict.ts";
@@ -47,7 +47,7 @@ export function testedText(counts: TestedCounts, language: Language): string[] {
 export function controlsLines({ ledger = [], writes }: Tested, language: Language): TestedLine[] {
   const { say, list, clauses } = wordsIn(language);
   const caught = CONTROLS.filter((control) => {
-    const rows = ledger.filter(({ kind, name }) => kind === "control" && name === control);
+    const rows = ledger.filter((row) => findControl(row) === control);
     return rows.length > 0 && rows.every(({ done }) => done);
   });
   const parts = [

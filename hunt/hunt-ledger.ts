@@ -1,8 +1,7 @@
 /** What a hunt owes before it may pass: its positive controls, the basic kinds of failures, and what an adapter asks for. */
-import { CONTROLS, type Control } from "../runs/controls/controls.ts";
 import type { Harm } from "../runs/judge/data-outcome.ts";
 import { ENOUGH_PLANNED } from "../runs/results/agreement.ts";
-import type { LedgerRow } from "../runs/results/ledger.ts";
+import { CONTROLS, type Control, type LedgerRow } from "../runs/results/ledger.ts";
 import type { Counts } from "../runs/results/tally.ts";
 import { NOTHING_TESTED, total } from "../runs/results/tested.ts";
 import { topologies } from "../scenarios/catalogue.ts";

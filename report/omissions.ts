@@ -1,8 +1,7 @@
 /** Lists what a command has left out, although no entry of its report says so. Every reporter shows this list. */
 import { openRowMessage } from "../explain/describe-problem.ts";
 import { render, say, type Language } from "../messages/render.ts";
-import { CONTROLS } from "../runs/controls/controls.ts";
-import { findOpenRows, type LedgerRow } from "../runs/results/ledger.ts";
+import { findControl, findOpenRows, type LedgerRow } from "../runs/results/ledger.ts";
 import type { SuiteReport } from "./suite-report.ts";
 
 export interface Omission {
@@ -32,7 +31,7 @@ export function listOmissions(
 
 /** Only a hunt owes controls as a whole. Its user has no scenario to edit, so the remedy differs from that of a run. */
 function describeOpenRow(row: LedgerRow, language: Language): string {
-  const control = CONTROLS.find((each) => row.kind === "control" && each === row.name);
+  const control = findControl(row);
   if (control === undefined) return render(openRowMessage(row), language);
   const harm = say(language, `control-${control}`);
   return say(language, row.of === undefined ? "hunt-control-missed" : "hunt-control-missed-of", {

@@ -10,20 +10,11 @@ import { definitionOf } from "../faults/fault-table.ts";
 import type { Evidence } from "../judge/evidence.ts";
 import { judge, type RunJudgement } from "../judge/judge.ts";
 import { isBinding, promiseStatuses } from "../judge/promise-status.ts";
-import type { LedgerRow } from "../results/ledger.ts";
+import type { Control, LedgerRow } from "../results/ledger.ts";
 import { total } from "../results/tested.ts";
 import type { RunReport } from "../run.ts";
 import type { Finding, PromiseName } from "../scenario.ts";
 import { WorkloadJudgement } from "../workloads/workload-judgement.ts";
-
-/**
- * - `lost-write`: the run is repeated, and at its last crash all storage is rolled back to before the first operation.
- * - `dropped-write`: the history is judged again as if the store had refused the earlier half of the changes.
- * - `stale-read`: the history is judged again as if no client had ever found a value.
- */
-export const CONTROLS = ["lost-write", "dropped-write", "stale-read"] as const;
-
-export type Control = (typeof CONTROLS)[number];
 
 /** A run that has broken no promise, and what its controls need. */
 export interface ControlledRun {

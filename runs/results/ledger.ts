@@ -37,6 +37,22 @@ export interface LedgerRow extends Row<LedgerKind> {
   readonly times?: number;
 }
 
+/**
+ * The positive controls of a run.
+ *
+ * - `lost-write`: the run is repeated, and at its last crash all storage is rolled back to before the first operation.
+ * - `dropped-write`: the history is judged again as if the store had refused the earlier half of the changes.
+ * - `stale-read`: the history is judged again as if no client had ever found a value.
+ */
+export const CONTROLS = ["lost-write", "dropped-write", "stale-read"] as const;
+
+export type Control = (typeof CONTROLS)[number];
+
+/** Returns the positive control that a row is about; undefined for any other row. */
+export function findControl({ kind, name }: LedgerRow): Control | undefined {
+  return CONTROLS.find((each) => kind === "control" && each === name);
+}
+
 /** Adds up the rows of several runs or parts. The sum does not depend on their order. */
 export function sumLedger(rows: readonly LedgerRow[]): LedgerRow[] {
   const keyOf = ({ kind, name, of }: LedgerRow): string => JSON.stringify([LEDGER_KINDS.indexOf(kind), name, of]);
