@@ -32,8 +32,9 @@ export async function runAndAttribute(
 /** Runs a plan, and again without its faults beyond the fault model if those may be to blame. */
 async function runWithExcuses(run: RunOnce, plan: Plan, options: RunPlanOptions): Promise<RunReport> {
   const report = await run(plan, options);
-  const beyond = new Set(report.faults.filter(excusesHarm).map((fault) => fault.planned));
-  const from = Math.min(...report.faults.filter(excusesHarm).map(({ strike }) => strike?.from ?? Infinity));
+  const excusing = report.faults.filter(excusesHarm);
+  const beyond = new Set(excusing.map((fault) => fault.planned));
+  const from = Math.min(...excusing.map(({ strike }) => strike?.from ?? Infinity));
   // A later fault excuses no earlier harm.
   if (beyond.size === 0 || report.findings.some(({ time }) => time < from)) return report;
   const isViolated = report.verdict === "violated";

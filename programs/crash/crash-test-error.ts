@@ -50,7 +50,7 @@ export interface OwedRow extends Row<"work" | "control"> {
 export function requireRows(rows: readonly OwedRow[]): void {
   const open = findOpenRows(rows);
   if (open.length === 0) return;
-  const lines = rows.filter((row) => open.includes(row)).flatMap(({ remedy }) => remedy);
+  const lines = open.flatMap(({ remedy }) => remedy);
   throw explained(lines, { isUndecided: true });
 }
 

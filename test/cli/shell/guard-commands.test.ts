@@ -33,6 +33,7 @@ test("outside a project, the command line prints commands that download nothing"
 });
 
 test("so does a page", () => {
+  // The code that builds commands knows a page only by this global.
   vi.stubGlobal("document", {});
   onTestFinished(() => void vi.unstubAllGlobals());
   expect(fileReplay("lost.json")).toBe("npx --no-install faultline replay lost.json");
