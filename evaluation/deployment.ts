@@ -1,7 +1,7 @@
 /** How a design is set up on a system: its machines, its settings, and the failures that can strike it. */
 
 import type { Duration } from "../host/time.ts";
-import { memberUseOf } from "../topologies/definition/members.ts";
+import { memberUseOf } from "../topologies/member-use.ts";
 import { nodeNames } from "../topologies/replication/local-disks.ts";
 import type { NodePlacement, Placement } from "../topologies/definition/placement.ts";
 import type { ClusterConfig, ClusterSettings, Topology } from "../topologies/definition/topology.ts";

@@ -3,7 +3,7 @@ import type { Load } from "../runs/load/load.ts";
 import { Distribution } from "../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import { PLAN_SCHEMA, type Plan } from "../runs/plans/plan.ts";
-import { familyOf } from "../topologies/definition/family.ts";
+import { familyOf } from "../topologies/families.ts";
 import type { ClusterSettings, Topology } from "../topologies/definition/topology.ts";
 import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { engineCostsOf, NOMINAL_COSTS, requestCostOf } from "./costs.ts";

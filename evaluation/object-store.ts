@@ -5,7 +5,7 @@ import { SECOND, type Duration } from "../host/time.ts";
 import { keyNamed } from "../runs/load/load.ts";
 import { linkProfile } from "../runs/plans/hardware.ts";
 import { NVME } from "../sim/fs/disk-profile.ts";
-import { familyOf } from "../topologies/definition/family.ts";
+import { familyOf } from "../topologies/families.ts";
 import { ENTRY_BYTES } from "../topologies/object-store/checkpoints.ts";
 import { COMMON_SETTINGS } from "../topologies/object-store/settings.ts";
 import type { Topology } from "../topologies/definition/topology.ts";

@@ -1,12 +1,13 @@
 import { ENGINE_MARKS } from "../engine/marks.ts";
 import type { Mark } from "../host/mark.ts";
 import { suites } from "../scenarios/suites/suites.ts";
-import { designOf, modeOf } from "../topologies/definition/family.ts";
+import { modeOf } from "../topologies/definition/family.ts";
 import { BACKUP_MARKS, WRITER_MARKS } from "../topologies/object-store/marks.ts";
 import { RAFT_MARKS } from "../topologies/raft/core/marks.ts";
 import { SHARDED_MARKS } from "../topologies/sharded/marks.ts";
 import { SHARED_DISK_MARKS } from "../topologies/shared-disk/marks.ts";
 import { WAL_STREAM_MARKS } from "../topologies/wal-stream/marks.ts";
+import { familyOf } from "../topologies/families.ts";
 
 type Marks = Readonly<Record<string, Mark>>;
 
@@ -27,7 +28,7 @@ const OWN_POINTS: ReadonlyMap<string, Marks> = new Map<string, Marks>([
 export function listCoveragePoints(design: string): string[] {
   const exempt = suites.get("nightly")?.marks?.exempt ?? {};
   const mode = modeOf(design);
-  const own = OWN_POINTS.get(mode) ?? OWN_POINTS.get(designOf(mode)) ?? {};
+  const own = OWN_POINTS.get(mode) ?? OWN_POINTS.get(familyOf(mode)) ?? {};
   const marks = [...Object.values(own), ...Object.values(OF_EVERY_ENGINE)];
   return marks.map(({ name }) => name).filter((name) => !Object.hasOwn(exempt, name));
 }

@@ -1,6 +1,6 @@
 import { isMessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
-import { familyOf } from "../topologies/definition/family.ts";
+import { familyOf } from "../topologies/families.ts";
 
 /** Names the design of a topology in the reader's words: "WAL streaming". A user's own design keeps its id. */
 export function designName(topology: string, language: Language): string {

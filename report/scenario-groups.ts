@@ -1,23 +1,13 @@
 import type { Scenario } from "../runs/scenario.ts";
 import { scenarios, scenariosOfDesigns } from "../scenarios/catalogue.ts";
-import { familyOf } from "../topologies/definition/family.ts";
+import { FAMILIES, type BuiltInFamily, findFamily } from "../topologies/families.ts";
 import { scenarioSummary } from "../messages/catalogue.ts";
 import type { Language } from "../messages/render.ts";
 
 /** The groups in display order. Their titles are the messages `scenario-group-ID`. */
-const GROUPS = [
-  "own",
-  "several",
-  "single",
-  "shared-disk",
-  "wal-stream",
-  "raft",
-  "sharded",
-  "object-store",
-  "other",
-] as const;
+const GROUPS: readonly ScenarioGroup[] = ["own", "several", ...FAMILIES.map(({ name }) => name)];
 
-export type ScenarioGroup = (typeof GROUPS)[number];
+export type ScenarioGroup = BuiltInFamily | "own" | "several";
 
 /**
  * Returns the design that a scenario is about. Many scenarios include the single node only as a baseline, so it counts
@@ -26,7 +16,7 @@ export type ScenarioGroup = (typeof GROUPS)[number];
 export function scenarioGroupOf(name: string): ScenarioGroup {
   const scenario = scenarios.get(name);
   if (scenario === undefined) return "own";
-  const families = new Set([...scenario.expectations.keys()].map(familyOf));
+  const families = new Set([...scenario.expectations.keys()].flatMap((mode) => findFamily(mode)?.name ?? []));
   const [only = "single", second] = [...families].filter((family) => family !== "single");
   return second === undefined ? only : "several";
 }

@@ -12,7 +12,8 @@ import { ANSWER_PARTS, answerText, type AnswerText } from "../../report/choice/a
 import { factsOf, flawText, nameWithCopies, reasonText } from "../../report/choice/reason.ts";
 import { remedyText, seedsBehind, standardSystemText } from "../../report/choice/recommendation.ts";
 import { sitesText, type SiteNote, type SitesText } from "../../report/choice/sites.ts";
-import { familyOf, isOwnOrVariant } from "../../topologies/definition/family.ts";
+import { isOwnOrVariant } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { budgetNotes } from "../../report/designs/budget-notes.ts";
 import { methodOf, systemText } from "../../report/designs/notes.ts";

@@ -4,12 +4,12 @@ import { parseValue, SYSTEM_FIELDS, valueText, type Field } from "../../evaluati
 import { noMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
-import { designOf } from "../../topologies/definition/family.ts";
 import { knownSettings } from "../../evaluation/choice/design-settings.ts";
 import type { ClusterSettings, Topology } from "../../topologies/definition/topology.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
+import { familyOf } from "../../topologies/families.ts";
 
 /** The number of values at which a sweep begins. */
 const POINTS = 5;
@@ -115,7 +115,7 @@ async function choiceAt({ field, setting }: Sweep, value: number, context: Sweep
       unstated: unstatedNeeds(changed.defaults),
     });
   }
-  const concerned = designs.filter(({ id }) => designOf(id) === setting.design);
+  const concerned = designs.filter(({ id }) => familyOf(id) === setting.design);
   const others = designs.filter((each) => !concerned.includes(each));
   const plain = await measured(system, others);
   const own = await measured(system, concerned, { [setting.name]: value });

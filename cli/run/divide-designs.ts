@@ -1,4 +1,4 @@
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 
 /** How many jobs a worker looks ahead for one of its own. It covers all runs of the default comparison. */
 const LOOKAHEAD = 1_000;

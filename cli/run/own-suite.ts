@@ -1,5 +1,5 @@
 import { availableParallelism } from "node:os";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { MessageId } from "../../messages/english.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";

@@ -1,7 +1,7 @@
 /** What a mode guarantees and assumes. All of it follows from the promises and the fault model that hunts test. */
 
 import type { Duration } from "../../host/time.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { isSharded, placementOf } from "../deployment.ts";
 import type { Figure } from "../figures/figures.ts";

@@ -10,7 +10,7 @@ import { ContentIndex } from "../contents/content-index.ts";
 import { judgeExperiment, planExperiment } from "../experiments/experiment.ts";
 import { RunRecorder } from "../facts/run-recorder.ts";
 import { plainNamesOf } from "./words/legend.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { InsidesRecorder } from "../facts/insides-recorder.ts";
 import { is, type StoryTrace } from "../facts/events.ts";
 import { FieldHistory } from "../facts/field-history.ts";

@@ -1,7 +1,7 @@
 import { signal, useSignal } from "@preact/signals";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Message } from "../../host/text/message.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { deedWords } from "../playground/controls.tsx";
 import type { LiveRun } from "../playground/live-run.ts";
 import { addressSettingsOf } from "../playground/session-address.ts";

@@ -1,6 +1,7 @@
-import { hasAction, MODES, serversOf, type Act, type Session } from "../playground/session.ts";
+import { hasAction, serversOf, type Act, type Session } from "../playground/session.ts";
+import { raftReadIndex } from "../../topologies/raft/raft.ts";
 
-export const RAFT = MODES.raft[0];
+export const RAFT = raftReadIndex.id;
 
 /**
  * Returns a session with the same actions on Raft. Actions on the original first leader are redirected to Raft's first

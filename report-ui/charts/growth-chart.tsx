@@ -8,7 +8,7 @@ import { formatCount } from "../../messages/format.ts";
 import { formatRange, MAIN_MODES } from "../../report/charts/charted-designs.ts";
 import type { MeasuredSystem } from "../../report/charts/latency.ts";
 import { findShardingLoad, growthLines, growthTitle, type GrowthLine } from "../../report/charts/growth.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { ChartMark } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
 import { At, Chart, ChartAxis, percent, ROW_HEIGHT, Shape } from "./chart-parts.tsx";

@@ -11,6 +11,7 @@ import { hasScript, type ScriptedHazard } from "../film/scripts.ts";
 import { usePage } from "../shell/page.ts";
 import { BrokenPromises, Cell, Changes, FigureLink, Unmeasured } from "./table-cells.tsx";
 import { useArrowKeys } from "./use-arrow-keys.ts";
+import { isMessageId } from "../../messages/english.ts";
 
 const FIGURES = ["highest-rate", "write-under-load", "writes-back"] as const satisfies HazardFigure[];
 
@@ -128,7 +129,8 @@ function Row({ row, columns, namesVersion, isDefault }: RowProps) {
 /** Says when to choose a design of the document, and what the figures beside it do not show. */
 function Purpose({ family }: { readonly family: HazardRow["family"] }) {
   const page = usePage();
-  if (family === "single" || family === "object-store" || family === "other") return null;
+  const [purpose, price] = [`short-table-purpose-${family}`, `short-table-price-${family}`];
+  if (!isMessageId(purpose) || !isMessageId(price)) return null;
   const sharded = family === "sharded" ? topologyNamed("sharded:read-index") : undefined;
   const largest = sharded && growthOf(sharded).at(-1);
   const growth = largest && {
@@ -137,8 +139,7 @@ function Purpose({ family }: { readonly family: HazardRow["family"] }) {
   };
   return (
     <>
-      <b>{page.say(`short-table-purpose-${family}`)}</b>{" "}
-      <small>{page.say(`short-table-price-${family}`, growth)}</small>
+      <b>{page.say(purpose)}</b> <small>{page.say(price, growth)}</small>
     </>
   );
 }

@@ -1,5 +1,5 @@
 import { SECOND, type Duration } from "../../host/time.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { startOf } from "../playground/session-plan.ts";
 import { newSession, serversOf, untilAfter, type Act, type Deed, type Session } from "../playground/session.ts";
 import { KEY, SCRIPTS, type Action, type Part, type ScriptedHazard } from "./scripts.ts";

@@ -2,7 +2,7 @@ import { designName } from "../../messages/design-names.ts";
 import { withSeverity, worstFirst, type HazardCell } from "../../report/hazard-table.ts";
 import { cellWords } from "../../report/hazard-text.ts";
 import type { DocumentMode } from "../../scenarios/suites/comparison-suite.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { Arrow, CardView, LinkSign } from "../picture/layers.tsx";
 import { linkTo } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";

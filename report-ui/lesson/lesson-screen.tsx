@@ -1,4 +1,4 @@
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { usePage } from "../shell/page.ts";
 import { MINUTES, minutesOf, planClasses, SINGLE_CLASS } from "./class-plan.ts";
 import { LessonDeck } from "./lesson-deck.tsx";

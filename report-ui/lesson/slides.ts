@@ -2,7 +2,7 @@ import { sort } from "d3";
 import type { Language } from "../../messages/render.ts";
 import { Film } from "../../explain/picture/film.ts";
 import { clientsByMachine } from "../../runs/plans/plan.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { Mark, Target } from "../picture/marks.ts";
 import type { ExtraPart, Part } from "../picture/shapes.ts";
 import type { FoundRuns, Shown } from "./hunt.ts";

@@ -1,6 +1,6 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { useMemo, useRef } from "preact/hooks";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { Language } from "../../messages/render.ts";
 import type { Film } from "../../explain/picture/film.ts";
 import { readRaftChecks } from "../../explain/picture/raft-checks.ts";

@@ -1,5 +1,5 @@
 import { useComputed } from "@preact/signals";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { countUpTo } from "../../explain/facts/history.ts";
 import { isEvent, eventField } from "../../runs/events.ts";

@@ -1,7 +1,6 @@
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
-import { familyOf } from "../../topologies/definition/family.ts";
-import { designName, modeName } from "../../messages/design-names.ts";
+import { designName, modeName, fullName } from "../../messages/design-names.ts";
 import { scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
 import { titleMessage } from "../../explain/describe-problem.ts";
 import { isMessageId } from "../../messages/english.ts";
@@ -132,8 +131,8 @@ function seedOf(text: string): number | undefined {
 }
 
 function nameOf(topology: string, { language: { value: language } }: Page): string {
-  const mode = modeName(topology, language) ?? topology.split(":").slice(1).join(", ");
-  return familyOf(topology) === "other" ? topology : [designName(topology, language), mode].filter(Boolean).join(": ");
+  const mode = modeName(topology, language);
+  return mode === undefined ? fullName(topology, language) : `${designName(topology, language)}: ${mode}`;
 }
 
 /** Shows what the scenario expects of the design. */

@@ -1,8 +1,9 @@
 import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
-import { familyOf, ownDesignsOf } from "../../topologies/definition/family.ts";
-import { modeName } from "../../messages/design-names.ts";
+import { ownDesignsOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
+import { modeName, designName } from "../../messages/design-names.ts";
 import type { Language } from "../../messages/render.ts";
 import type { MessageScene } from "../../explain/picture/scene.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
@@ -98,22 +99,22 @@ function DesignChoice(props: { readonly session: Session; readonly choose: (desi
   const { design, nodes } = session;
   const page = usePage();
   const family = familyOf(design);
-  const modes = [...new Set([...(family === "other" ? [] : MODES[family]), design])];
+  const modes = [...new Set([...(MODES[family] ?? []), design])];
   const counts = [...new Set([...NODE_COUNTS, nodes])];
   const sizes = new Set(counts.map((count) => serversOf({ design, nodes: count }).nodes.length));
   const nameOf = (mode: string): string => modeName(mode, page.language.value) ?? mode;
   return (
     <div class="design-choice">
       <div class="design-tabs" role="group" aria-label={page.say("playground-design")}>
-        {(Object.keys(MODES) as (keyof typeof MODES)[]).map((each) => (
+        {Object.entries(MODES).map(([each, [first = design]]) => (
           <button
             key={each}
             type="button"
             data-design={each}
             aria-pressed={each === family}
-            onClick={() => choose(MODES[each][0], nodes)}
+            onClick={() => choose(first, nodes)}
           >
-            {page.say(each === "single" ? "playground-single" : `design-name-${each}`)}
+            {each === "single" ? page.say("playground-single") : designName(first, page.language.value)}
           </button>
         ))}
       </div>

@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { claimStatement } from "../../report/describe-claim.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";

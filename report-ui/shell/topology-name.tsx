@@ -1,4 +1,4 @@
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { usePage } from "./page.ts";
 

@@ -1,5 +1,5 @@
 import type { HazardId } from "../../scenarios/hazards/all.ts";
-import { familyOf, type Family } from "../../topologies/definition/family.ts";
+import { familyOf, type Family } from "../../topologies/families.ts";
 import { scriptAddress } from "../film/script-address.ts";
 import { useLessons } from "../lesson/use-lessons.ts";
 import { usePage } from "../shell/page.ts";

@@ -1,7 +1,7 @@
 import { computed, effect, untracked, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { legendOf } from "../../explain/story/words/legend.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { Film } from "../../explain/picture/film.ts";
 import { timeOf } from "../../explain/facts/history.ts";

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { titleMessage } from "../../explain/describe-problem.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { keptCases } from "../../scenarios/suites/kept-cases.ts";

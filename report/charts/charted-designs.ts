@@ -6,7 +6,8 @@ import { roundValue } from "../../messages/format-figure.ts";
 import { formatCount } from "../../messages/format.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { COMPARED_MODES } from "../../scenarios/suites/comparison-suite.ts";
-import { familyOf, isOwnDesign } from "../../topologies/definition/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 
 /** Rows of the table that differ little from a neighbour. The charts show them only on request. */
 const FOLDED_MODES = new Set([

@@ -7,7 +7,7 @@ import type { FittingSystem } from "../../evaluation/choice/larger-standard-syst
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";
 import { STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";

@@ -2,12 +2,12 @@ import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
-import { designOf } from "../../topologies/definition/family.ts";
 import { promiseText } from "../designs/design-facts.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { QUOTED, shippedFigure } from "./shipped-figures.ts";
+import { familyOf } from "../../topologies/families.ts";
 
 /** The short names by which messages refer to designs and systems. */
 const DESIGNS: Readonly<Record<string, string>> = {
@@ -83,7 +83,7 @@ function quote(name: string, language: Language): string | undefined {
 }
 
 function mechanismsOf(design: string, supplied: boolean, language: Language): string {
-  const all: readonly Mechanism[] = MECHANISMS[designOf(design) as DesignFamily];
+  const all: readonly Mechanism[] = MECHANISMS[familyOf(design) as DesignFamily];
   return all
     .filter(({ library = false }) => library === supplied)
     .map(({ id }) => say(language, `mechanism-${id}`))

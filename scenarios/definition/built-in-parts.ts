@@ -1,6 +1,6 @@
 /** What a variant can change in a built-in design, beyond the settings that the design declares. */
 
-import { familyOf } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import { leadersOf } from "../../topologies/definition/members.ts";
 import { SettingError, type DeclaredSettings } from "../../topologies/definition/settings.ts";
 import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";

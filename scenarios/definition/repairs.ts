@@ -1,6 +1,7 @@
 /** Finds the smallest sets of a design's repairs that keep its results. */
 
-import { familyOf, isOwnDesign } from "../../topologies/definition/family.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { nameVariant, parseVariant } from "../../topologies/definition/variant-name.ts";
 import { topologyNamed } from "../catalogue.ts";

@@ -1,13 +1,11 @@
 import { warnings } from "../../host/warnings.ts";
 import { mapBase } from "../../topologies/definition/variant-name.ts";
+import { FAMILIES } from "../../topologies/families.ts";
 
 /** The mode that the bare name of a design stands for. */
-export const SHORT_NAMES: ReadonlyMap<string, string> = new Map([
-  ["raft", "raft:read-index"],
-  ["sharded", "sharded:read-index"],
-  ["wal-stream", "wal-stream:semi"],
-  ["shared-disk", "shared-disk:careful"],
-]);
+export const SHORT_NAMES: ReadonlyMap<string, string> = new Map(
+  FAMILIES.flatMap(({ name, defaultMode }) => (defaultMode === undefined ? [] : [[name, defaultMode.id]])),
+);
 
 /**
  * Replaces a short name by its mode, and tells the user once. Call it where a user's word comes in, so that plans,

@@ -1,19 +1,15 @@
 import { isVariant, withoutChanges } from "./variant-name.ts";
+import type { Topology } from "./topology.ts";
 
-const FAMILIES = ["single", "shared-disk", "wal-stream", "raft", "sharded", "object-store"] as const;
-
-/** A design without its mode. On the page, `data-design={family}` sets `--design` to its colour. */
-export type Family = (typeof FAMILIES)[number] | "other";
-
-/** Returns "raft" for "raft:lease" and for its variants, such as "raft+bug"; "other" for a user's own design. */
-export function familyOf(topology: string): Family {
-  const [name] = topology.split(/[:+]/, 1);
-  return FAMILIES.find((family) => family === name) ?? "other";
-}
-
-/** Returns the design of a topology: "wal-stream" for "wal-stream:semi:as-written". */
-export function designOf(topology: string): string {
-  return topology.split(":", 1)[0] ?? topology;
+/** A built-in design with all its modes. Each design describes itself in the `family.ts` of its folder. */
+export interface DesignFamily<Name extends string = string> {
+  readonly name: Name;
+  /** In the order in which they are listed. */
+  readonly modes: readonly Topology[];
+  /** The mode that the family's name stands for on the command line. */
+  readonly defaultMode?: Topology;
+  /** The modes that the playground offers. It starts with the first. Default none. */
+  readonly playground?: readonly Topology[];
 }
 
 /** Returns the mode of a topology, without switches and planted bugs: "raft:lease" for "raft:lease+RF-15". */

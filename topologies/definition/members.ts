@@ -1,6 +1,5 @@
 /** The parts that nodes have in a cluster across sites: full members, standbys, witnesses and preferred leaders. */
 import { nodeNames } from "../replication/local-disks.ts";
-import { familyOf } from "./family.ts";
 import { resolveSettings, SettingError, type DeclaredSettings } from "./settings.ts";
 import type { ClusterConfig, Topology } from "./topology.ts";
 
@@ -45,29 +44,6 @@ export function leadersOf(config: ClusterConfig): string[][] {
 export function mostPreferred(config: ClusterConfig, nodes: readonly string[]): readonly string[] {
   const best = leadersOf(config).find((group) => nodes.some((node) => group.includes(node)));
   return best === undefined ? nodes : nodes.filter((node) => best.includes(node));
-}
-
-/** What a design makes of the machines that a system offers besides its full members. */
-export interface MemberUse {
-  /** "copy": the machine is a full member, with all data. "unused": the design has no node there. */
-  readonly witnesses: "witness" | "copy" | "unused";
-  readonly standbys: "standby" | "unused";
-  /** Whether the design honours the setting `leaders`. */
-  readonly prefersLeaders: boolean;
-}
-
-/** Only the settings that a design declares may be set for it. A witness that is a copy counts as a full member. */
-export function memberUseOf({ id, settings = {} }: Topology): MemberUse {
-  const family = familyOf(id);
-  // The nodes of a user's design may vote, and its settings may have these names with another meaning.
-  if (family === "other") return { witnesses: "copy", standbys: "unused", prefersLeaders: false };
-  // In the remaining families, a person or a service chooses the primary.
-  const votes = family === "raft" || family === "sharded";
-  return {
-    witnesses: "witnesses" in settings ? "witness" : votes ? "copy" : "unused",
-    standbys: "standbys" in settings ? "standby" : "unused",
-    prefersLeaders: "leaders" in settings,
-  };
 }
 
 /** Returns the settings of a mode for another one that builds on it, but has only full members. */

@@ -1,7 +1,7 @@
 /** Translates a design into the terms of the formula, by its promises and its fault model. */
 
 import { SECOND, type Duration } from "../../../host/time.ts";
-import { memberUseOf } from "../../../topologies/definition/members.ts";
+import { memberUseOf } from "../../../topologies/member-use.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
 import { clusterOf, copiesOf, isSharded, nodesOf, placementOf, readsAtAnyNode } from "../../deployment.ts";

@@ -4,7 +4,7 @@ import { machinesOf } from "../../../evaluation/deployment.ts";
 import { figureOf } from "../../../evaluation/figures/figures.ts";
 import { roundValue } from "../../../messages/format-figure.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import { familyOf } from "../../../topologies/definition/family.ts";
+import { familyOf } from "../../../topologies/families.ts";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { ComparisonScreen } from "../../../report-ui/comparison/comparison-screen.tsx";
 import { HazardTable } from "../../../report-ui/comparison/hazard-table.tsx";

@@ -8,7 +8,7 @@ import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../host/time.ts";
 import { answerText } from "../../../report/choice/answer.ts";
 import { ownStandingText } from "../../../report/choice/verdicts.ts";
-import { familyOf } from "../../../topologies/definition/family.ts";
+import { familyOf } from "../../../topologies/families.ts";
 import { languages, say } from "../../../messages/render.ts";
 import { saying } from "../../support/saying.ts";
 import { changed, needing, withValues } from "../support/changed-measurements.ts";

@@ -1,0 +1,45 @@
+/** The built-in designs. This is the only place in which a design is registered. */
+import { modeOf, type DesignFamily } from "./definition/family.ts";
+import type { Topology } from "./definition/topology.ts";
+import { singleFamily } from "./single/family.ts";
+import { sharedDiskFamily } from "./shared-disk/family.ts";
+import { walStreamFamily } from "./wal-stream/family.ts";
+import { raftFamily } from "./raft/family.ts";
+import { shardedFamily } from "./sharded/family.ts";
+import { objectStoreFamily } from "./object-store/family.ts";
+import { upgradeFamily } from "./upgrade/family.ts";
+
+const REGISTERED = [
+  singleFamily,
+  sharedDiskFamily,
+  walStreamFamily,
+  raftFamily,
+  shardedFamily,
+  objectStoreFamily,
+  upgradeFamily,
+] as const;
+
+export type BuiltInFamily = (typeof REGISTERED)[number]["name"];
+
+/** "other" stands for a design that this build does not have. */
+export type Family = BuiltInFamily | "other";
+
+/** Every family in the order of all lists, starting with the baseline. */
+export const FAMILIES: readonly DesignFamily<BuiltInFamily>[] = REGISTERED;
+
+/** Every mode of every family, by id. */
+export const topologies: ReadonlyMap<string, Topology> = new Map(
+  FAMILIES.flatMap(({ modes }) => modes.map((mode) => [mode.id, mode])),
+);
+
+const BY_MODE = new Map(FAMILIES.flatMap((family) => family.modes.map(({ id }) => [id, family])));
+
+/** Returns the family of a built-in mode, of its variants and of its planted bugs. Undefined for any other design. */
+export function findFamily(topology: string): DesignFamily<BuiltInFamily> | undefined {
+  return BY_MODE.get(modeOf(topology));
+}
+
+/** Returns "raft" for "raft:lease"; "other" for a user's design, and for a stored report's mode that no longer exists. */
+export function familyOf(topology: string): Family {
+  return findFamily(topology)?.name ?? "other";
+}
