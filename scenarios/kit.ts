@@ -3,7 +3,7 @@
  */
 export type { RandomStream } from "../host/random.ts";
 export { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
-export { drawChaos, drawFaultOf, drawFaults, withOperatorSteps } from "../runs/faults/draw-faults.ts";
+export { CHAOS_FAULTS, drawChaos, drawFaultOf, drawFaults, withOperatorSteps } from "../runs/faults/draw-faults.ts";
 export { ALL_NODES, FOR_GOOD, type Fault, type FaultSubject, type PlannedFault } from "../runs/faults/fault.ts";
 export type { ClientPlan, ClientStep, Plan, PlannedOperation, WorkloadKind } from "../runs/plans/plan.ts";
 export type { DrawnPlan, Expectation, FindingKind, Needs, Scenario, Shown } from "../runs/scenario.ts";

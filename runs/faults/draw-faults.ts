@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { RandomStream } from "../../host/random.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
-import { COMMON_FAULTS, type DrawnKind } from "../../topologies/definition/fault-model.ts";
+import { COMMON_AND_FOREIGN, type DrawnKind } from "../../topologies/definition/fault-model.ts";
 import type { Plan } from "../plans/plan.ts";
 import type { Fault, FaultSubject, PlannedFault } from "./fault.ts";
 import { definitionOf } from "./fault-table.ts";
@@ -87,11 +87,14 @@ export function keepDiskFull(planned: PlannedFault): PlannedFault {
   return planned.fault.kind === "disk-full" ? { ...planned, fault: { ...planned.fault, untilRefused: true } } : planned;
 }
 
+/** The faults that nearly every built-in design tolerates on any number of hosts. */
+export const CHAOS_FAULTS: readonly DrawnKind[] = [...COMMON_AND_FOREIGN, "late-packets"];
+
 export interface ChaosOptions {
   /** The number of steps of each client, and the longest pause before one. Faults strike while clients are busy. */
   readonly steps: number;
   readonly pause: Duration;
-  /** The kinds of faults. Default {@link COMMON_FAULTS}. */
+  /** The kinds of faults. Default {@link CHAOS_FAULTS}. */
   readonly classes?: readonly DrawnKind[];
   /** Whether the cluster has time to clean up at the end; see {@link HealingPlan.rest}. */
   readonly rest?: boolean;
@@ -104,34 +107,18 @@ export const CLIENT_TIMEOUT: Duration = 10 * SECOND;
 
 /** Draws the faults of a run, while clients are busy, and its healing. */
 export function drawChaos(random: RandomStream, options: ChaosOptions): Pick<Plan, "faults" | "healing"> {
-  const { steps, pause, classes = COMMON_FAULTS, rest = false } = options;
+  const { steps, pause, classes = CHAOS_FAULTS, rest = false } = options;
   const span = steps * (OPERATION + Math.floor(pause / 2));
-  const swarm: SwarmOptions = {
+  const faults = drawFaults(random, {
     classes,
     // Faults of the primary do the most harm. Without a shared disk, "disk" means the primary's own.
     roles: ["primary", "primary", "replica", "node", "disk", "client"],
     span,
     longest: 2 * span,
-  };
-  const faults = drawFaults(random, swarm);
+  });
   const healing = { after: 3 * span + CLIENT_TIMEOUT, core: random.below(60), ...(rest ? { rest } : {}) };
-  // Draw the rest last, so that a change here leaves the other faults of a seed as they are.
-  const isCommon = faults.length > 0 && classes.includes("reordering");
-  if (isCommon && random.chance(1, LATE_ONE_IN)) {
-    faults.push(drawFault(random, "late-packets", swarm));
-    faults.sort((a, b) => a.at - b.at);
-  }
-  const drawn = [...withMoments(random, faults)];
-  if (isCommon && random.chance(1, FOREIGN_ONE_IN)) {
-    drawn.push(drawFault(random, "foreign-messages", swarm));
-    drawn.sort((a, b) => a.at - b.at);
-  }
-  return { faults: drawn, healing };
+  return { faults: withMoments(random, faults), healing };
 }
-
-/** One plan in 8 has packets that arrive seconds late, and one in 8 has messages from foreign hosts. */
-const LATE_ONE_IN = 8;
-const FOREIGN_ONE_IN = 8;
 
 /**
  * Lets half of the faults in half of the plans wait for a moment. All kinds of moments are equally likely, so the rare

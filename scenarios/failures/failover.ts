@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, defineScenario, drawChaos, drawCluster, hold, violates, withOperatorSteps } from "../kit.ts";
+import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, hold, violates, withOperatorSteps } from "../kit.ts";
 import type { ClientPlan, RandomStream } from "../kit.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { bankClients } from "../workloads/bank.ts";
@@ -82,7 +82,7 @@ export const failover = defineScenario({
       // Also promote without a reason. The cluster must refuse this, or survive it.
       ...withOperatorSteps(
         hands,
-        drawChaos(random("faults"), { steps, pause, classes: [...COMMON_FAULTS, "wipe", "disk-full"] }),
+        drawChaos(random("faults"), { steps, pause, classes: [...CHAOS_FAULTS, "wipe", "disk-full"] }),
         {
           oneIn: 4,
           max: 2,

@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, SECOND } from "../kit.ts";
+import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, SECOND } from "../kit.ts";
 import type { PlannedFault, RandomStream } from "../kit.ts";
 import { dependentClients, registerGroups } from "../workloads/mixed.ts";
 import { CAREFUL } from "./expectations.ts";
@@ -32,7 +32,7 @@ export const membership = defineScenario({
     const chaos = drawChaos(random("faults"), {
       steps,
       pause: PAUSE,
-      classes: limits.chance(1, 4) ? ["slow-link"] : [...COMMON_FAULTS, "wipe", "wipe", "bit-rot", "disk-full"],
+      classes: limits.chance(1, 4) ? ["slow-link"] : [...CHAOS_FAULTS, "wipe", "wipe", "bit-rot", "disk-full"],
       rest: true,
     });
     return {

@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, withOperatorSteps } from "../kit.ts";
+import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, withOperatorSteps } from "../kit.ts";
 import { dependentClients, registerGroups } from "../workloads/mixed.ts";
 import { CAREFUL } from "./expectations.ts";
 
@@ -47,7 +47,7 @@ export const raftChaos = defineScenario({
         drawChaos(random("faults"), {
           steps,
           pause,
-          classes: [...COMMON_FAULTS, "wipe", "wipe", "bit-rot", "disk-full"],
+          classes: [...CHAOS_FAULTS, "wipe", "wipe", "bit-rot", "disk-full"],
           rest: true,
         }),
         {

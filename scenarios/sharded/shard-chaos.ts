@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, defineScenario, drawChaos, drawCluster, MILLISECOND, stepOf } from "../kit.ts";
+import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, MILLISECOND, stepOf } from "../kit.ts";
 import type { ClientPlan, Needs, RandomStream, TimedFault } from "../kit.ts";
 import { bankClients } from "../workloads/bank.ts";
 import { listAppendClients } from "../workloads/list-append.ts";
@@ -60,7 +60,7 @@ export const shardChaos = defineScenario({
     const chaos = drawChaos(random("faults"), {
       steps,
       pause: PAUSE,
-      classes: limits.chance(1, 3) ? ["slow-link"] : [...COMMON_FAULTS, "wipe", "disk-full"],
+      classes: limits.chance(1, 3) ? ["slow-link"] : [...CHAOS_FAULTS, "wipe", "disk-full"],
       // It takes more than ten seconds to notice that a client has vanished, which not every run can afford.
       rest: random("rest").chance(1, 4),
     });

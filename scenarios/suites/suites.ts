@@ -1,7 +1,6 @@
 import { ENGINE_MARKS } from "../../engine/marks.ts";
 import { isVariant } from "../../topologies/definition/variant-name.ts";
 import { WAL_STREAM_MARKS } from "../../topologies/wal-stream/marks.ts";
-import { addedFaultScenarios } from "../failures/added-faults.ts";
 import { careful } from "./careful-suite.ts";
 import { scenarios } from "../catalogue.ts";
 import { withClaims } from "../claims/entries-for.ts";
@@ -71,7 +70,6 @@ const ci: Suite = {
       seeds: 10,
     },
     { scenario: "failover", seeds: 6 },
-    ...everyMode(addedFaultScenarios, 6),
     {
       scenario: "ranked-failover",
       topologies: ["shared-disk:careful", "wal-stream:async", "wal-stream:semi"],
@@ -158,7 +156,6 @@ const nightly: Suite = {
     { scenario: "ycsb", seeds: 2500 },
     { scenario: "broken-disk", seeds: 5000 },
     { scenario: "failover", seeds: 750 },
-    ...everyMode(addedFaultScenarios, NIGHTLY_SEEDS),
     { scenario: "ranked-failover", seeds: 750 },
     { scenario: "long-outages", seeds: 1000 },
     { scenario: "blackouts", seeds: 1000 },

@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, withOperatorSteps } from "../kit.ts";
+import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, withOperatorSteps } from "../kit.ts";
 import type { Duration, Fault, RandomStream, TimedFault } from "../kit.ts";
 import { dependentClients, registerGroups } from "../workloads/mixed.ts";
 import { UPGRADES } from "./upgrade-to-raft.ts";
@@ -31,7 +31,7 @@ export const upgradeChaos = defineScenario({
     const chaos = drawChaos(random("faults"), {
       steps,
       pause,
-      classes: [...COMMON_FAULTS, "wipe", "disk-full"],
+      classes: [...CHAOS_FAULTS, "wipe", "disk-full"],
       rest: true,
     });
     const { faults, ...rest } = withOperatorSteps(hands, chaos, {

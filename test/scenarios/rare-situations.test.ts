@@ -1,20 +1,22 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
-import { plainScenarios } from "../../scenarios/catalogue.ts";
+import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { firstRun, type Run } from "../explain/story/told.ts";
 
-/** A seed that once found a bug must keep its plan, whatever share of plans is lean or has a schedule. */
-const plain = (name: string) => plainScenarios.find((scenario) => scenario.name === name);
+/** Reads a plan that once found a bug. */
+const readPlan = (name: string) =>
+  parsePlan(JSON.parse(readFileSync(`test/scenarios/fixed-cases/${name}.json`, "utf8")));
 
-/** Runs the faults and clients that a seed draws, with other random delays until a rare event occurs. */
-async function runRaftUntil(from: number, isWanted: (record: TraceRecord) => boolean) {
-  const plan = drawPlan(plain("ranked-raft-chaos"), "raft:read-index", from);
-  const search = { kind: null, from, where: ({ trace }: Run) => trace.records.some(isWanted) };
+/** Runs the faults and clients of a saved plan, with other random delays until a rare event occurs. */
+async function runRaftUntil(name: string, isWanted: (record: TraceRecord) => boolean) {
+  const plan = readPlan(name);
+  const search = { kind: null, from: plan.seed, where: ({ trace }: Run) => trace.records.some(isWanted) };
   return (await firstRun((seed) => ({ ...plan, seed }), search)).report;
 }
 
@@ -58,7 +60,7 @@ test(
   "a copy that has rotted on its sender's disk is no message that its receiver cannot read",
   { tags: ["slow"] },
   async () => {
-    const { verdict } = await runRaftUntil(20_261_225_158, ({ data }) => data["reason"] === "unusable-copy");
+    const { verdict } = await runRaftUntil("rotten-copy", ({ data }) => data["reason"] === "unusable-copy");
     expect(verdict).toBe("holds");
   },
 );
@@ -72,7 +74,7 @@ test(
   "a node that waits for a slow disk before it trims its log does not count as one that never trims",
   { tags: ["slow"] },
   async () => {
-    const plan = drawPlan(plain("ranked-failover"), "wal-stream:full", 20_261_225_187);
+    const plan = readPlan("slow-trim");
     expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
   },
 );
@@ -81,7 +83,7 @@ test(
   "nor does one whose disk takes long for a deletion, while it completes later writes",
   { tags: ["slow"] },
   async () => {
-    const plan = drawPlan(plain("failover"), "wal-stream:semi:supervised", 20_261_226_276);
+    const plan = readPlan("slow-deletion");
     expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
   },
 );
@@ -91,7 +93,7 @@ test(
   { tags: ["slow"] },
   async () => {
     const { findings } = await runRaftUntil(
-      30_000_225,
+      "late-entries",
       ({ data }) => data.kind === "full-sync-sent" && data["taken"] === false,
     );
     expect(findings).toEqual([]);

@@ -1,67 +1,52 @@
-/**
- * The kinds of faults by name, in the order in which they are drawn. A design declares which of them it tolerates, so
- * the names are here; runs/faults/fault-table.ts says what each does.
- *
- * Scenarios draw from COMMON, DISK and SHARED_DISK as a whole, so a new name in one of these lists would change the
- * plans of existing seeds. A new kind belongs in ADDED_COMMON or ON_REQUEST.
- */
+/** A design declares which kinds of faults it tolerates, so their names are here. runs/faults/kinds/ says what each does. */
 import type { NodeState } from "./topology.ts";
 
-const COMMON = [
-  "kill",
-  "power-loss",
-  "pause",
-  "partition",
-  "clog",
-  "swizzle-clog",
-  "packet-loss",
-  "duplication",
-  "reordering",
-  "slow-link",
-  "connection-reset",
-  "clock-skew",
-  "clock-drift",
-  "clock-step",
-  "disk-slow",
-  "disk-stall",
-  "short-transfer",
-] as const;
-
-/** These two kinds are common too. Scenarios draw them separately from COMMON, so that most seeds keep their plans. */
-const LATE = ["late-packets"] as const;
-const FOREIGN = ["foreign-messages"] as const;
-
-/** The built-in designs tolerate these kinds too. scenarios/failures/added-faults.ts gives each of them its own scenario. */
-export const ADDED_COMMON = [] as const;
-
-/** Drawn only by scenarios that name them. No design that relies on a lease can tolerate "suspend", for example. */
-const ON_REQUEST = ["suspend"] as const;
-
-const DISK = [
-  "disk-error",
-  "disk-full",
-  "sync-failure",
-  "lying-sync",
-  "lost-write",
-  "misdirected-write",
-  "bit-rot",
-  "device-lost",
-  "wipe",
-  "restore",
-] as const;
-
-const SHARED_DISK = ["disk-server-crash", "lost-locks"] as const;
-
-/** A kind of fault that plans can draw. */
-export type DrawnKind = (
-  | typeof COMMON
-  | typeof LATE
-  | typeof FOREIGN
-  | typeof ADDED_COMMON
-  | typeof ON_REQUEST
-  | typeof DISK
-  | typeof SHARED_DISK
-)[number];
+/**
+ * Every kind of fault, with the list from which scenarios draw it. A kind that is "named" is drawn only by a scenario that
+ * names it, or for a design that does. The settings of a kind that is "scripted" are never drawn.
+ */
+const GROUPS = {
+  kill: "common",
+  "power-loss": "common",
+  pause: "common",
+  partition: "common",
+  clog: "common",
+  "swizzle-clog": "common",
+  "packet-loss": "common",
+  duplication: "common",
+  reordering: "common",
+  "slow-link": "common",
+  "connection-reset": "common",
+  "clock-skew": "common",
+  "clock-drift": "common",
+  "clock-step": "common",
+  "disk-slow": "common",
+  "disk-stall": "common",
+  "short-transfer": "common",
+  "late-packets": "named",
+  "foreign-messages": "named",
+  suspend: "named",
+  "disk-error": "disk",
+  "disk-full": "disk",
+  "sync-failure": "disk",
+  "lying-sync": "disk",
+  "lost-write": "disk",
+  "misdirected-write": "disk",
+  "bit-rot": "disk",
+  "device-lost": "disk",
+  wipe: "disk",
+  restore: "disk",
+  "disk-server-crash": "shared-disk",
+  "lost-locks": "shared-disk",
+  "held-messages": "scripted",
+  "unreliable-messages": "scripted",
+  operator: "scripted",
+  upgrade: "scripted",
+  rollback: "scripted",
+  "graceful-stop": "scripted",
+  "kill-process": "scripted",
+  "pause-process": "scripted",
+} as const;
 
 /**
  * Everything that a plan can do to a cluster. "operator" stands for an operator's action rather than a failure, so
@@ -69,34 +54,29 @@ export type DrawnKind = (
  * only a server whose adapter asks for it. "kill-process" and "pause-process" strike one program of a node that runs
  * several.
  */
-export type FaultKind =
-  | DrawnKind
-  | "held-messages"
-  | "unreliable-messages"
-  | "operator"
-  | "upgrade"
-  | "rollback"
-  | "graceful-stop"
-  | "kill-process"
-  | "pause-process";
+export type FaultKind = keyof typeof GROUPS;
 
-export const FAULT_KINDS: readonly FaultKind[] = [
-  ...COMMON,
-  ...LATE,
-  ...FOREIGN,
-  ...ADDED_COMMON,
-  ...ON_REQUEST,
-  ...DISK,
-  ...SHARED_DISK,
-  "held-messages",
-  "unreliable-messages",
-  "operator",
-  "upgrade",
-  "rollback",
-  "graceful-stop",
-  "kill-process",
-  "pause-process",
-];
+/** A kind of fault that plans can draw. */
+export type DrawnKind = { [Kind in FaultKind]: (typeof GROUPS)[Kind] extends "scripted" ? never : Kind }[FaultKind];
+
+export const FAULT_KINDS = Object.keys(GROUPS) as readonly FaultKind[];
+
+const DRAWN_KINDS = FAULT_KINDS.filter((kind): kind is DrawnKind => GROUPS[kind] !== "scripted");
+
+/** Faults that occur in every data centre. Nearly every design tolerates all of them on any number of hosts. */
+export const COMMON_FAULTS: readonly DrawnKind[] = DRAWN_KINDS.filter((kind) => GROUPS[kind] === "common");
+
+/**
+ * The common faults, and messages from hosts outside the cluster, which a design tolerates if its nodes validate each
+ * request. A user's design has to name them, because it may assume that only its own nodes send it messages.
+ */
+export const COMMON_AND_FOREIGN: readonly DrawnKind[] = [...COMMON_FAULTS, "foreign-messages"];
+
+/** Faults of a broken disk. */
+export const DISK_FAULTS: readonly DrawnKind[] = DRAWN_KINDS.filter((kind) => GROUPS[kind] === "disk");
+
+/** Faults of a shared disk's server and its locks. */
+export const SHARED_DISK_FAULTS: readonly DrawnKind[] = DRAWN_KINDS.filter((kind) => GROUPS[kind] === "shared-disk");
 
 /**
  * Returns the kind under which a fault model lists a fault. A design that tolerates "clog", which delays all messages
@@ -110,24 +90,6 @@ export function toleratedAs(kind: FaultKind): FaultKind {
   if (kind === "pause-process") return "pause";
   return kind === "held-messages" || kind === "unreliable-messages" ? "clog" : kind;
 }
-
-/** Faults that occur in every data centre. Nearly every design tolerates all of them on any number of hosts. */
-export const COMMON_FAULTS: readonly DrawnKind[] = COMMON;
-
-/**
- * The common faults, messages from hosts outside the cluster, and the kinds of ADDED_COMMON. A design tolerates foreign
- * messages if its nodes validate each request.
- *
- * The additional kinds are not in COMMON_FAULTS, so a user's design has to name them. Such a design may assume that
- * only its own nodes send it messages, and a new version of Faultline must not widen what the design promises.
- */
-export const COMMON_AND_FOREIGN: readonly DrawnKind[] = [...COMMON, ...FOREIGN, ...ADDED_COMMON];
-
-/** Faults of a broken disk. */
-export const DISK_FAULTS: readonly DrawnKind[] = DISK;
-
-/** Faults of a shared disk's server and its locks. */
-export const SHARED_DISK_FAULTS: readonly DrawnKind[] = SHARED_DISK;
 
 /**
  * On how many hosts a mode tolerates a kind of fault. The limit counts the hosts that are affected at the same time.
@@ -175,9 +137,7 @@ export function toleratesCrashes({ within }: FaultModel): boolean {
 
 /** Lists the kinds of faults that a model tolerates, and that plans can draw with random settings. */
 export function listDrawnKinds(model: FaultModel): DrawnKind[] {
-  return FAULT_KINDS.filter(
-    (kind): kind is DrawnKind => kind !== "operator" && toleratedAs(kind) === kind && model.within.has(kind),
-  );
+  return DRAWN_KINDS.filter((kind) => model.within.has(kind));
 }
 
 /**
@@ -185,7 +145,7 @@ export function listDrawnKinds(model: FaultModel): DrawnKind[] {
  * "late-packets", because some packets arrive very late on a network that reorders them.
  */
 export function tolerates(...kinds: readonly FaultKind[]): FaultModel {
-  const all = kinds.includes("reordering") ? [...kinds, ...LATE] : kinds;
+  const all: readonly FaultKind[] = kinds.includes("reordering") ? [...kinds, "late-packets"] : kinds;
   return { within: new Map(all.map((kind) => [toleratedAs(kind), "any"])) };
 }
 

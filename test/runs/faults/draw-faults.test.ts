@@ -1,13 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
-import { createFailoverWith } from "../../../scenarios/failures/added-faults.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { drawnWithoutSurvey } from "../../support/scenarios.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { drawChaos, drawFaults } from "../../../runs/faults/draw-faults.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
-import { failover } from "../../../scenarios/failures/failover.ts";
 import { suites } from "../../../scenarios/suites/suites.ts";
 import {
   COMMON_FAULTS,
@@ -116,6 +114,16 @@ describe("drawn faults", () => {
     }
   });
 
+  test("include late packets and foreign messages as often as any other kind", () => {
+    const plans = Array.from({ length: 400 }, (_, seed) =>
+      drawChaos(new NamedStream(`${seed}`), { steps: 20, pause: 0 }),
+    );
+    for (const kind of ["late-packets", "foreign-messages"]) {
+      const present = plans.filter(({ faults }) => faults.some(({ fault }) => fault.kind === kind));
+      expect(present.length / plans.length, kind).toBeCloseTo(7 / 32, 1);
+    }
+  });
+
   test("do not affect the rest of the plan, even if more random numbers are drawn for them", { tags: ["slow"] }, () => {
     // The fault streams are the same: whatever else a scenario draws for its faults uses a stream of its own.
     for (const scenario of drawnWithoutSurvey) {
@@ -130,21 +138,6 @@ describe("drawn faults", () => {
 });
 
 describe("a new kind of fault", () => {
-  test("is not in the lists from which existing plans are drawn", () => {
-    const lengths = [COMMON_FAULTS, DISK_FAULTS, SHARED_DISK_FAULTS].map(({ length }) => length);
-    expect(lengths, "a new kind belongs in ADDED_COMMON or ON_REQUEST of fault-model.ts").toEqual([17, 10, 2]);
-  });
-
-  test("is drawn from its own stream, so that the rest of the plan stays the same", () => {
-    const added = Array.from({ length: 10 }, (_, seed) => {
-      const plan = drawPlan({ ...createFailoverWith("suspend"), name: failover.name }, "single", seed);
-      const faults = plan.faults.filter(({ fault }) => fault.kind !== "suspend");
-      expect({ ...plan, faults }).toEqual(drawPlan(failover, "single", seed));
-      return plan.faults.length - faults.length;
-    });
-    expect(Math.max(...added)).toBeGreaterThan(0);
-  });
-
   test("must occur in a plan of some suite", { tags: ["long"] }, () => {
     // No suite draws "lost-locks". Only the random plans of test/topologies/faults.test.ts do.
     // The designs of suites have no builds to change, and get no signals.
