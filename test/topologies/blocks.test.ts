@@ -217,6 +217,27 @@ test("a quorum has the first replies, and fails if too few arrive in time", asyn
   expect(await resultOf(program)).toEqual([[0.1, 0.2].map((reply) => ({ from: "node-1", reply })), undefined]);
 });
 
+test("a refusal does not count towards a quorum if the caller says so", async () => {
+  const program = async (host: Host) => {
+    let calls = 0;
+    const call = serveCalls(host, { Vote: () => calls++ % 3 !== 0 });
+    const nodes = [host.name, host.name, host.name];
+    const ask = (count: number, options: object) => call.quorum(nodes, count, "Vote", undefined, options);
+    const counts = (reply: boolean) => reply;
+    const answers = [await ask(2, { counts }), await ask(3, { counts }), await ask(3, {})];
+    return [
+      ...answers.map((replies) => replies?.map(({ reply }) => reply).sort()),
+      await ask(1, { count: counts }).catch(String),
+    ];
+  };
+  expect(await resultOf(program)).toEqual([
+    [true, true],
+    undefined,
+    [false, true, true],
+    expect.stringContaining("'counts'"),
+  ]);
+});
+
 test.each([10, 100_000])("a message of %i bytes reaches its handler", async (length) => {
   const program = (host: Host) =>
     new Promise((resolve) => {

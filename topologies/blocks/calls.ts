@@ -1,3 +1,4 @@
+import { checkKeys } from "../../host/check-keys.ts";
 import { Codec } from "../../host/codec.ts";
 import { withOrigin } from "../../host/error-origin.ts";
 import type { Host } from "../../host/host.ts";
@@ -31,19 +32,30 @@ export type Call<Handlers extends CallHandlers<Handlers>> = <Name extends keyof 
   timeout?: Duration,
 ) => Promise<Awaited<ReturnType<Handlers[Name]>> | undefined>;
 
+/** The options of `call.quorum`. */
+export interface QuorumOptions<Reply, Counted extends Reply = Reply> {
+  /** Whether a reply counts towards the quorum. One that does not is like a failed call. Default: all count. */
+  readonly counts?: ((reply: Reply) => reply is Counted) | ((reply: Reply) => boolean);
+  readonly timeout?: Duration;
+}
+
 /** Calls one node, or with `quorum` several. */
 export interface Caller<Handlers extends CallHandlers<Handlers>> extends Call<Handlers> {
   /**
    * Calls all `nodes` at once, and returns the first `count` replies. Returns undefined as soon as so many calls have
-   * failed or timed out that `count` replies are impossible. In both cases, the remaining calls are not cancelled.
+   * failed or timed out that `count` replies are impossible. In both cases, the remaining calls are not cancelled. A
+   * refusal is a reply too, unless you leave it out, as with `{ counts: (reply) => reply !== false }`.
    */
-  quorum<Name extends keyof Handlers & string>(
+  quorum<
+    Name extends keyof Handlers & string,
+    Counted extends Awaited<ReturnType<Handlers[Name]>> = Awaited<ReturnType<Handlers[Name]>>,
+  >(
     nodes: readonly string[],
     count: number,
     name: Name,
     request: Parameters<Handlers[Name]>[0],
-    timeout?: Duration,
-  ): Promise<{ from: string; reply: Awaited<ReturnType<Handlers[Name]>> }[] | undefined>;
+    timeoutOrOptions?: Duration | QuorumOptions<Awaited<ReturnType<Handlers[Name]>>, Counted>,
+  ): Promise<{ from: string; reply: Counted }[] | undefined>;
 }
 
 /** Sends a message without waiting. It may be lost, arrive twice, or overtake an earlier one. */
@@ -162,15 +174,17 @@ export function createMappingCaller<Handlers extends CallHandlers<Handlers>>(
       });
     }
   };
-  const quorum: Caller<Handlers>["quorum"] = async (nodes, count, name, request, timeout) => {
+  const quorum: Caller<Handlers>["quorum"] = async (nodes, count, name, request, options) => {
     if (!Number.isInteger(count) || count < 0)
       throw new TypeError(`call.quorum takes a whole number of replies after the nodes, not ${count}`);
-    const replies = await awaitReplies(host, nodes, count, (node) => call(node, name, request, timeout));
+    const { counts = () => true, timeout } = readQuorumOptions(options);
+    const ask = (node: string) => call(node, name, request, timeout);
+    const replies = await awaitReplies<unknown>(host, nodes, count, ask, counts as (reply: unknown) => boolean);
     if (replies !== undefined && count > 0) {
       const answered = replies.map(({ from }) => from).sort();
       host.recorder?.trace({ kind: "quorum-answered", call: name, nodes: answered.join(", ") } satisfies CommonEvent);
     }
-    return replies;
+    return replies as never;
   };
   const checkedCall: Call<Handlers> = (to, name, request, timeout) => {
     checkName("call(node, name, request)", name);
@@ -180,11 +194,20 @@ export function createMappingCaller<Handlers extends CallHandlers<Handlers>>(
   return Object.assign(checkedCall, { quorum: checkedQuorum });
 }
 
+function readQuorumOptions<Reply>(given: Duration | QuorumOptions<Reply> = {}): QuorumOptions<Reply> {
+  if (typeof given === "number") return { timeout: given };
+  if (typeof (given as unknown) !== "object" || !["undefined", "function"].includes(typeof given.counts))
+    throw misuseError("call.quorum", "a timeout or { counts: (reply) => boolean } after the request", given);
+  checkKeys("call.quorum", given, { counts: 0, timeout: 0 });
+  return given;
+}
+
 function awaitReplies<Reply>(
   host: Host,
   nodes: readonly string[],
   count: number,
   ask: (node: string) => Promise<Reply | undefined>,
+  counts: (reply: Reply) => boolean,
 ): Promise<{ from: string; reply: Reply }[] | undefined> {
   // Each call has a task of its own, whose stack does not lead back to the user's code.
   const called = new Error("called here");
@@ -203,7 +226,7 @@ function awaitReplies<Reply>(
       host.spawn(`call ${from}`, async () => {
         try {
           const reply = await (asked ?? ask(from));
-          if (reply === undefined) possible--;
+          if (reply === undefined || !counts(reply)) possible--;
           else replies.push({ from, reply });
         } catch (error) {
           throw withOrigin(error, called);
