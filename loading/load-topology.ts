@@ -8,10 +8,11 @@ import { MILLISECOND } from "../host/time.ts";
 import { supportedWorkloads } from "../runs/plans/supported-operations.ts";
 import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
 import { completeTopology, type Design } from "../topologies/definition/design.ts";
-import { FAULT_KINDS } from "../topologies/definition/fault-model.ts";
+import { FAULT_KINDS, type FaultModel } from "../topologies/definition/fault-model.ts";
+import type { MachineGroup } from "../topologies/definition/groups.ts";
 import { OPERATION_NAMES } from "../topologies/operations/operation.ts";
 import type { ModePromise } from "../topologies/definition/promises.ts";
-import { SERVICES } from "../topologies/definition/placement.ts";
+import { NODES, SERVICES } from "../topologies/definition/placement.ts";
 import type { OperatorAction, Topology } from "../topologies/definition/topology.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
 import { isMessageId, type MessageId } from "../messages/english.ts";
@@ -153,6 +154,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   workload: 0,
   ordersAllWrites: 0,
   faultModel: 0,
+  groups: 0,
   settings: 0,
   opensEngine: 0,
   roles: 0,
@@ -196,12 +198,22 @@ const ACTION_FIELDS: Readonly<Record<keyof OperatorAction, 0>> = {
   run: 0,
 };
 
+const GROUP_FIELDS: Readonly<Record<keyof MachineGroup, 0>> = { count: 0, faultModel: 0, start: 0 };
+
+const FAULT_MODEL_FIELDS: Readonly<Record<keyof FaultModel, 0>> = {
+  within: 0,
+  keepsRunning: 0,
+  allows: 0,
+  vitalDisks: 0,
+  groups: 0,
+};
+
 /** The short forms of fields. A design that has the long form may use these names, and similar ones, for itself. */
 const SHORT_FORMS: Readonly<Record<string, string>> = { serve: "startNode", route: "connect" };
 
 /** Finds fields that would silently have no effect. */
 function mistypedFields(word: string, parsed: v.InferOutput<typeof topologySchema>, design: object): Sentence[] {
-  const { promises = [], roles = [], actions = [], faultModel } = parsed;
+  const { promises = [], roles = [], actions = [], groups = {}, faultModel } = parsed;
   // An unknown name that resembles a field which the design also has may be intentional, such as `placement` beside
   // `place`. But it may be a misspelt override of a field copied with `...`, so it gets a warning.
   const isOwn = (field: string): boolean =>
@@ -219,7 +231,11 @@ function mistypedFields(word: string, parsed: v.InferOutput<typeof topologySchem
     ),
     ...roles.flatMap((each) => misspeltFields(`${word}: roles`, each, ["role", "holders", "whenVacant"])),
     ...actions.flatMap((each) => misspeltFields(`${word}: actions`, each, ACTION_FIELDS)),
-    ...misspeltFields(`${word}: faultModel`, faultModel, ["within", "keepsRunning", "allows", "vitalDisks"]),
+    ...misspeltFields(`${word}: faultModel`, faultModel, FAULT_MODEL_FIELDS),
+    ...Object.entries(groups).flatMap(([name, group]) => [
+      ...misspeltFields(`${word}: groups.${name}`, group, GROUP_FIELDS, { synonyms: { serve: "start" } }),
+      ...misspeltFields(`${word}: groups.${name}.faultModel`, group.faultModel, FAULT_MODEL_FIELDS),
+    ]),
   ];
 }
 
@@ -229,7 +245,8 @@ function problemOf(issue: v.BaseIssue<unknown>): Sentence {
   const place = v.getDotPath(issue) ?? "default export";
   // A missing field carries the message of the object that lacks it, or none.
   const lacked = path !== undefined && received === "undefined";
-  if (lacked && (message === "topology-object" || !isMessageId(message))) return text("scenario-missing", { place });
+  if (lacked && (message === "topology-object" || message === "topology-group" || !isMessageId(message)))
+    return text("scenario-missing", { place });
   if (!isMessageId(message)) return text("report-field", { place, expected: expected ?? "–", received });
   const problem = text(message, { place, input: String(input) });
   const known = NAMES.get(message);
@@ -311,6 +328,39 @@ const operations = v.pipe(
 
 const faultLimit = v.union([v.picklist(["any", "minority"]), v.number()], required("topology-fault-limit"));
 
+/** @param hook checks the functions of the model */
+function faultModelWith(hook: v.GenericSchema) {
+  return v.looseObject(
+    {
+      within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit),
+      keepsRunning: v.optional(v.boolean()),
+      allows: v.optional(hook),
+      vitalDisks: v.optional(hook),
+    },
+    required("topology-fault-model"),
+  );
+}
+
+const groupName = v.pipe(
+  v.string(),
+  v.check(
+    (name) => /^[a-z]+(-[a-z]+)*$/.test(name) && name !== NODES && name !== "client",
+    required("topology-group-name"),
+  ),
+);
+
+const isMachineCount = (given: unknown): boolean =>
+  Number.isInteger(given) && Number(given) >= 1 && Number(given) <= 100;
+
+const machineGroup = v.looseObject(
+  {
+    count: v.custom(isMachineCount, required("topology-group-count")),
+    start: method,
+    faultModel: v.optional(faultModelWith(v.never(required("topology-group-hook")))),
+  },
+  required("topology-group"),
+);
+
 /**
  * Checks the fields that are given. A fault with a mistyped name would never be
  * injected, and the design would seem to survive it.
@@ -329,14 +379,10 @@ const topologySchema = v.partial(
       fileSystem: v.picklist(["posix", "ext4"]),
       reportsRecovery: v.boolean(),
       services: v.array(v.picklist(SERVICES), required("topology-list")),
-      faultModel: v.looseObject(
-        {
-          within: v.map(v.picklist(FAULT_KINDS, required("topology-fault")), faultLimit),
-          keepsRunning: v.optional(v.boolean()),
-          allows: v.optional(method),
-          vitalDisks: v.optional(method),
-        },
-        required("topology-fault-model"),
+      faultModel: faultModelWith(method),
+      groups: v.pipe(
+        v.custom((given) => !Array.isArray(given), required("topology-groups")),
+        v.record(groupName, machineGroup, required("topology-groups")),
       ),
       roles: v.array(v.looseObject({ role: v.string(), holders: method }), required("topology-list")),
       invariants: v.array(v.looseObject({ name: v.string(), watch: method }), required("topology-list")),

@@ -1,6 +1,7 @@
 import { withOrigin } from "../../host/error-origin.ts";
 import { toleratedAs, type FaultKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
 import type { CommonFields } from "../../topologies/definition/fields.ts";
+import { NODES } from "../../topologies/definition/placement.ts";
 import type { NodeState } from "../../topologies/definition/topology.ts";
 import { previewValue } from "../../topologies/operations/preview-value.ts";
 import type { Effect } from "./effect.ts";
@@ -16,7 +17,8 @@ import type { TargetCluster } from "./targets.ts";
 export class FaultGuard {
   private readonly world: TargetCluster;
   private readonly model: FaultModel;
-  private readonly atlas: FaultAtlas;
+  /** Each group of machines has its own limits. */
+  private readonly atlases = new Map<string, FaultAtlas>();
   private readonly nodes = new KnownNodes();
   /** The changes of members that operators are making. */
   private readonly steps = new Map<Effect, readonly MemberStep[]>();
@@ -24,7 +26,10 @@ export class FaultGuard {
   constructor(world: TargetCluster, model: FaultModel) {
     this.world = world;
     this.model = model;
-    this.atlas = new FaultAtlas(model, world.population.nodes.length, () => this.electorates());
+    for (const [group, own] of model.groups ?? [[NODES, model]]) {
+      const size = world.population.nodes.filter((host) => this.groupOf(host) === group).length;
+      this.atlases.set(group, new FaultAtlas(own, size, () => this.electorates()));
+    }
   }
 
   /** The last known state of every node that has not lost its disk since. */
@@ -40,12 +45,12 @@ export class FaultGuard {
 
   /** Whether the fault model allows a kind of fault at all. */
   permits(kind: FaultKind): boolean {
-    return this.atlas.permits(kind);
+    return [...this.atlases.values()].some((atlas) => atlas.permits(kind));
   }
 
   /** Whether the fault model allows a kind of fault on these hosts now, whatever its settings are. */
   allowsKind(kind: FaultKind, hosts: readonly string[]): boolean {
-    return this.atlas.allows(kind, hosts);
+    return this.isWithinLimits(kind, hosts);
   }
 
   /** Whether the fault model allows a fault to strike these hosts now. */
@@ -59,7 +64,7 @@ export class FaultGuard {
     const vital = damage === undefined ? [] : (this.model.vitalDisks?.(this.known) ?? []);
     if (vital.some((host) => hosts.includes(host))) return false;
     const steps = damage === "hidden" ? this.stepsUnderWay : [];
-    return this.atlas.allows(fault.kind, hosts, this.electorates(steps)) && this.isToleratedNow(fault.kind, hosts);
+    return this.isWithinLimits(fault.kind, hosts, this.electorates(steps)) && this.isToleratedNow(fault.kind, hosts);
   }
 
   /** Whether the fault model allows a fault that is addressed to a node to strike the shared disk. */
@@ -90,14 +95,32 @@ export class FaultGuard {
     }
     // The server of a shared disk can crash too, but it reports nothing.
     const areNodes = effect.hosts.every((host) => this.world.population.nodes.includes(host));
-    this.atlas.began(fault.kind, effect.hosts, areNodes && this.world.reportsRecovery);
+    for (const [group, hosts] of this.divide(effect.hosts))
+      this.atlases.get(group)?.began(fault.kind, hosts, areNodes && this.world.reportsRecovery);
     const steps = this.stepsOf(fault, effect.hosts);
     if (steps.length > 0) this.steps.set(effect, steps);
   }
 
   ended(fault: Fault, effect: Effect): void {
-    this.atlas.ended(fault.kind, effect.hosts);
+    for (const [group, hosts] of this.divide(effect.hosts)) this.atlases.get(group)?.ended(fault.kind, hosts);
     this.steps.delete(effect);
+  }
+
+  private isWithinLimits(kind: FaultKind, hosts: readonly string[], electorates?: readonly Electorate[]): boolean {
+    // The minority of a design's group is one of all its machines, whoever votes among the nodes.
+    return this.divide(hosts).every(
+      ([group, own]) => this.atlases.get(group)?.allows(kind, own, group === NODES ? electorates : []) === true,
+    );
+  }
+
+  /** Divides the hosts of a fault by their groups. The model of the nodes decides about a fault without any hosts. */
+  private divide(hosts: readonly string[]): [group: string, hosts: string[]][] {
+    const groups = new Set(hosts.length === 0 ? [NODES] : hosts.map((host) => this.groupOf(host)));
+    return [...groups].map((group) => [group, hosts.filter((host) => this.groupOf(host) === group)]);
+  }
+
+  private groupOf(host: string): string {
+    return this.world.population.groups?.get(host) ?? NODES;
   }
 
   /** Asks the design. An operator's action and a fault of clients alone need no tolerance. */
@@ -115,7 +138,7 @@ export class FaultGuard {
 
   private noteRecoveries(): void {
     for (const [host, { fields }] of this.world.reportsRecovery === true ? this.world.population.states() : []) {
-      if ((fields as CommonFields).recovered === true) this.atlas.recovered(host);
+      if ((fields as CommonFields).recovered === true) this.atlases.get(this.groupOf(host))?.recovered(host);
     }
   }
 

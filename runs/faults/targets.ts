@@ -66,6 +66,8 @@ export interface Population {
   readonly services?: readonly string[] | undefined;
   /** Returns the index of a node's site. Default: there are no sites. */
   readonly siteOf?: (node: string) => number | undefined;
+  /** The group of each node, by host. Default: the design has no `groups`. */
+  readonly groups?: ReadonlyMap<string, string>;
   readonly roles: readonly RoleRule[];
   /** The state of the nodes that are up. */
   readonly states: () => ReadonlyMap<string, NodeState>;
@@ -183,7 +185,15 @@ function strikesClients(definition: FaultDefinition, { hasClientProgram = false 
 }
 
 /** Returns all hosts that a subject can refer to during a run; none if the topology does not have the role. */
-export function possibleHosts({ role }: FaultSubject, population: Population): readonly string[] {
+export function possibleHosts(subject: FaultSubject, population: Population): readonly string[] {
+  return possibleHolders(subject.role, population).filter((host) => isInGroup(host, subject, population));
+}
+
+function isInGroup(host: string, { group }: FaultSubject, { groups }: Population): boolean {
+  return group === undefined || groups?.get(host) === group;
+}
+
+function possibleHolders(role: FaultSubject["role"], population: Population): readonly string[] {
   const { nodes, clients, roles } = population;
   if (role === "shared-disk" || role === "application" || role === "database") return holders(role, population);
   if (role === "node" || role === "another-machine") return nodes;
@@ -203,7 +213,7 @@ export function hostsOf(subject: FaultSubject, population: Population): string[]
   const { nodes, siteOf } = population;
   const { zones, sites, and } = subject;
   const candidates = holders(subject.role, population).filter(
-    (host) => sites === undefined || sites.includes(siteOf?.(host) ?? -1),
+    (host) => isInGroup(host, subject, population) && (sites === undefined || sites.includes(siteOf?.(host) ?? -1)),
   );
   const count = Math.min(subject.count ?? 1, candidates.length);
   const chosen = Array.from(

@@ -32,6 +32,7 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
   return {
     topology,
     nodes: [...cluster.machines.keys()],
+    groups: cluster.groups,
     excuse: excuseOf(faults, topology.faultModel),
     operations,
     observed,

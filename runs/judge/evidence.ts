@@ -14,6 +14,8 @@ import type { UndisturbedStep } from "./availability/refused-steps.ts";
 /** Everything that is known about a run when it is judged. */
 export interface Evidence {
   readonly topology: Topology;
+  /** The group of each node, by host. Default: the design has no `groups`. */
+  readonly groups?: ReadonlyMap<string, string>;
   /** The names of the nodes. Default: not known. */
   readonly nodes?: readonly string[];
   /** What the faults that went beyond the mode's fault model excuse. */

@@ -110,6 +110,7 @@ const subject = v.strictObject({
   count: v.exactOptional(positive),
   zones: v.exactOptional(positive),
   sites: v.exactOptional(v.pipe(v.array(natural), v.readonly())),
+  group: v.exactOptional(name),
   mount: v.exactOptional(v.picklist(["local", "shared"])),
   orLastPrimary: v.exactOptional(v.boolean()),
   and: v.exactOptional(v.strictObject({ role: subjectRole, choice: natural })),

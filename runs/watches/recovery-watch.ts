@@ -94,7 +94,7 @@ export class RecoveryWatch {
     const { cluster, nemesis } = this.watched;
     const asked = realProgramOf(cluster.topology)?.clientNodes ?? [];
     return [...cluster.machines.keys()].filter(
-      (node) => (asked.length <= 1 || asked.includes(node)) && nemesis.isUnharmed(node),
+      (node) => cluster.servesClients(node) && (asked.length <= 1 || asked.includes(node)) && nemesis.isUnharmed(node),
     );
   }
 

@@ -12,9 +12,11 @@ import { NodeCaller } from "../clients/cluster-client.ts";
 import { trace, type BlockEvent, type ReportStatement } from "./events.ts";
 import { COMMON_FAULTS, tolerates } from "./fault-model.ts";
 import type { CommonFields } from "./fields.ts";
+import { addGroups, type MachineGroup, type MachineGroups } from "./groups.ts";
 import { LeaderlessClient } from "../clients/leaderless-client.ts";
 import { isReadOnly, type ClientOperation, type DataValue } from "../operations/operation.ts";
 import { previewValue } from "../operations/preview-value.ts";
+import { listUngrouped } from "./placement.ts";
 import type { ModePromise } from "./promises.ts";
 import type { ClientReply, RequestTerms } from "../serving/protocol.ts";
 import { realProgramOf } from "./real-program.ts";
@@ -55,6 +57,12 @@ export interface Design<Operation = ClientOperation> extends Partial<Omit<Topolo
    * ready. Until it reports a role, it is a "replica". Without `failover` or `leaderless`, the first is the "primary".
    */
   serve?(host: Host, config: ClusterConfig, report: ReportState): Promise<OperationHandler<NoInfer<Operation>>>;
+
+  /**
+   * Further machines by the name of their group, each group with its own program and fault model. `serve`, `place` and
+   * the limits of the design's `faultModel` apply only to the nodes. Default none.
+   */
+  readonly groups?: MachineGroups;
 
   /**
    * Returns the node to which a client sends an operation. By default, that is the first node, except for reads that
@@ -160,7 +168,7 @@ export function completeTopology(design: Design): Topology {
   if (design.serve === undefined && design.startNode === undefined) {
     throw new TypeError("a design needs the method 'serve' or 'startNode'");
   }
-  const nodesOf = (config: ClusterConfig): string[] => topology.place(config).nodes.map(({ name }) => name);
+  const nodesOf = (config: ClusterConfig): string[] => listUngrouped(topology.place(config));
   const roles = design.leaderless === true ? LEADERLESS_ROLES : ROLES;
   const defaults: Omit<Topology, "promises"> = {
     id: "design",
@@ -173,8 +181,8 @@ export function completeTopology(design: Design): Topology {
     ...(design.workload && { operations: [] }),
     place: (config) => onLocalDisks(nodeNames(config)),
     cores(config) {
-      const { sharedDisk } = topology.place(config);
-      return [[...nodesOf(config), ...(sharedDisk === undefined ? [] : [sharedDisk])]];
+      const { nodes, sharedDisk } = topology.place(config);
+      return [[...nodes.map(({ name }) => name), ...(sharedDisk === undefined ? [] : [sharedDisk])]];
     },
     startNode: (host, config) => servingNode(design, host, config, nodesOf(config)),
     connect: (host, config, timeout) =>
@@ -188,13 +196,62 @@ export function completeTopology(design: Design): Topology {
     promises.unshift({ property: "workload" });
   // Make the design the prototype of the topology. The design may be an instance of a class, and spreading it does not
   // copy the methods of the class.
-  const topology = Object.setPrototypeOf({ ...design, ...Object.fromEntries(missing), promises }, design) as Topology;
+  const withFields = (fields: object): Topology =>
+    Object.setPrototypeOf({ ...design, ...Object.fromEntries(missing), promises, ...fields }, design) as Topology;
+  const { groups } = design;
+  // The topology no longer declares the groups, or completing it once more would add them again.
+  const topology = withFields(groups ? { ...addGroups(withFields({}), groups, groupMember), groups: undefined } : {});
   return topology;
 }
 
 function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: readonly string[]): TopologyNode {
   const hasFixedPrimary = design.failover !== true && design.leaderless !== true;
-  let role: Role = hasFixedPrimary && host.name === nodes[0] ? "primary" : "replica";
+  const role = hasFixedPrimary && host.name === nodes[0] ? "primary" : "replica";
+  const refuseRole = (next: Role): string =>
+    `a leaderless design cannot report the role '${next}'; use 'failover' instead of 'leaderless'`;
+  return reportingNode(host, role, design.leaderless === true ? refuseRole : undefined, async (report, becomeReady) => {
+    const answer = await design.serve?.(host, config, report);
+    if (typeof answer !== "function") {
+      const problem = `'serve' must return the function that answers clients, not ${previewValue(answer)}`;
+      throw withOrigin(new TypeError(problem), Reflect.get(design, "serve"));
+    }
+    becomeReady();
+    const watch = createOperationWatch(host);
+    await serveClients(host, async (operation, terms) => {
+      try {
+        return completeReply(operation, await answer(watch(operation), terms), answer);
+      } catch (thrown) {
+        // Only an Error has a stack that names the user's line.
+        if (thrown instanceof Error) throw thrown;
+        const problem = `the answer to '${operation.op}' threw ${previewValue(thrown)}; return a refusal, or throw an Error`;
+        throw withOrigin(new TypeError(problem), answer);
+      }
+    });
+  });
+}
+
+function groupMember(group: MachineGroup, host: Host, config: ClusterConfig): TopologyNode {
+  const refuseRole = (next: Role): string =>
+    `a machine of a group cannot report the role '${next}', because clients never ask it; report another field`;
+  return reportingNode(host, "replica", refuseRole, async (report, becomeReady) => {
+    await group.start(host, config, report);
+    becomeReady();
+    await host.stop.whenRequested;
+  });
+}
+
+/**
+ * Returns a node whose state is what its program reports.
+ *
+ * @param refuseRole is given if the node must stay a replica, and says why it cannot have another role
+ */
+function reportingNode(
+  host: Host,
+  firstRole: Role,
+  refuseRole: ((role: Role) => string) | undefined,
+  program: (report: ReportState, becomeReady: () => void) => Promise<void>,
+): TopologyNode {
+  let role = firstRole;
   let fields: CommonFields = {};
   let ready = false;
   const report: ReportState = (state) => {
@@ -202,10 +259,7 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
     const { role: next = role, ...changes } = state;
     if (!ROLES.some((rule) => rule.role === next))
       throw new TypeError(`cannot report the role '${next}'; use primary, leader or replica`);
-    if (design.leaderless === true && next !== "replica")
-      throw new TypeError(
-        `a leaderless design cannot report the role '${next}'; use 'failover' instead of 'leaderless'`,
-      );
+    if (refuseRole !== undefined && next !== "replica") throw new TypeError(refuseRole(next));
     if (host.recorder !== undefined) recordChanges(host.recorder, { role, ...fields }, { role: next, ...changes });
     const { epoch = fields.epoch } = changes;
     const isNew = next !== role || epoch !== fields.epoch;
@@ -216,25 +270,11 @@ function servingNode(design: Design, host: Host, config: ClusterConfig, nodes: r
   return {
     isTimeless: true,
     inspect: () => ({ ready, role: ready ? role : "none", fields }),
-    async run() {
+    run() {
       host.witness?.<ReportStatement>({ kind: "block-report", role, fields, changes: {} });
-      const answer = await design.serve?.(host, config, report);
-      if (typeof answer !== "function") {
-        const problem = `'serve' must return the function that answers clients, not ${previewValue(answer)}`;
-        throw withOrigin(new TypeError(problem), Reflect.get(design, "serve"));
-      }
-      ready = true;
-      trace(host, { kind: "node-ready" });
-      const watch = createOperationWatch(host);
-      await serveClients(host, async (operation, terms) => {
-        try {
-          return completeReply(operation, await answer(watch(operation), terms), answer);
-        } catch (thrown) {
-          // Only an Error has a stack that names the user's line.
-          if (thrown instanceof Error) throw thrown;
-          const problem = `the answer to '${operation.op}' threw ${previewValue(thrown)}; return a refusal, or throw an Error`;
-          throw withOrigin(new TypeError(problem), answer);
-        }
+      return program(report, () => {
+        ready = true;
+        trace(host, { kind: "node-ready" });
       });
     },
   };

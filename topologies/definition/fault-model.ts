@@ -116,6 +116,11 @@ export interface FaultModel {
    * `Topology.cores`. Default: none.
    */
   readonly vitalDisks?: (nodes: ReadonlyMap<string, NodeState>) => readonly string[];
+  /**
+   * Set for a design with `groups`: the models that decide for each group. `within` then has every kind that some group
+   * tolerates, with the strictest limit of all groups.
+   */
+  readonly groups?: ReadonlyMap<string, FaultModel>;
 }
 
 /** Reports whether a fault model tolerates a kind of fault on at least one host. */

@@ -10,6 +10,16 @@ export type ServiceName = (typeof SERVICES)[number];
 export interface NodePlacement {
   readonly name: string;
   readonly mounts: readonly ("local" | "shared")[];
+  /** The name of the machine's group, if it belongs to one of a design's `groups`. */
+  readonly group?: string;
+}
+
+/** The group of the machines that belong to none of a design's `groups`. Only they serve clients. */
+export const NODES = "node";
+
+/** Returns the names of the machines that belong to none of a design's `groups`. */
+export function listUngrouped({ nodes }: Placement): string[] {
+  return nodes.flatMap(({ name, group }) => (group === undefined ? name : []));
 }
 
 /** The machines of a topology. */

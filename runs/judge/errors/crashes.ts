@@ -33,10 +33,11 @@ export function findUnexplainedCrashes(evidence: Evidence): Finding[] {
  */
 export function isStopOnDiskError(
   { host, time, diskErrorAt }: Pick<NodeCrash, "host" | "time" | "diskErrorAt">,
-  { topology, excuse, operations }: Evidence,
+  { topology, groups, excuse, operations }: Evidence,
 ): boolean {
   if (diskErrorAt === undefined) return false;
-  if (topology.faultModel.keepsRunning === true && excuse === "nothing") return false;
+  const { keepsRunning } = topology.faultModel.groups?.get(groups?.get(host) ?? "") ?? topology.faultModel;
+  if (keepsRunning === true && excuse === "nothing") return false;
   return !operations.some(
     ({ node, readOnly, outcome, invoked, completed }) =>
       node === host && !readOnly && outcome === "ok" && invoked > diskErrorAt + REACTION && completed <= time,
