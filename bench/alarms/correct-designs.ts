@@ -21,6 +21,7 @@ export const CORRECT_DESIGNS: Readonly<Record<string, BuildDesign>> = {
   "template-failover": () => resolve("cli/project/templates/designs/failover.ts"),
   "template-chain": () => resolve("cli/project/templates/designs/chain.ts"),
   "template-raft": () => resolve("cli/project/templates/designs/raft.ts"),
+  "template-log-service": () => resolve("cli/project/templates/designs/log-service.ts"),
   "tutorial-store": (folder) => followTutorial(folder, "./store.mjs"),
   "tutorial-cluster": (folder) => followTutorial(folder, "./cluster.mjs"),
   "example-kafka": () => resolve("examples/kafka/repaired.ts"),

@@ -58,6 +58,21 @@ interface NewFile {
   readonly appends?: boolean;
 }
 
+/** The language of the design, the scenario and the test. */
+interface Language {
+  readonly extension: "mjs" | "ts";
+  /** The file that configures the type checker. */
+  readonly configuration?: string;
+}
+
+const JAVASCRIPT: Language = { extension: "mjs" };
+
+/** The project's own configuration stays as it is, and need not cover the new files. */
+function typeScriptIn({ folder }: Project): Language {
+  const isTaken = exists(join(folder, "tsconfig.json"));
+  return { extension: "ts", configuration: isTaken ? "tsconfig.faultline.json" : "tsconfig.json" };
+}
+
 export const init = defineCommand({
   name: "init",
   forms: [
@@ -82,12 +97,12 @@ export const init = defineCommand({
   run({ words: [folder = "."], values: { template: named = "chain", typescript } }, { out }) {
     const template = findKnownServer(named)?.template ?? named;
     const project = projectOf(folder);
-    const design = typescript === true ? "design.ts" : "design.mjs";
+    const language = typescript === true ? typeScriptIn(project) : JAVASCRIPT;
     const source = oneOf("template", template, DESIGNS);
     const program = PROGRAM_TEMPLATES.get(template);
     const hasOwnServer = program?.ownServer !== undefined && exists(join(project.folder, program.ownServer.manifest));
     const server = chooseServer(program, named);
-    const files = filesFor(project, source, design, hasOwnServer ? { ...program, files: [] } : program, server);
+    const files = filesFor(project, source, language, hasOwnServer ? { ...program, files: [] } : program, server);
     const taken = files.flatMap(({ path, appends = false }) => (!appends && exists(path) ? path : []));
     if (taken.length > 0)
       throw new UsageError(text("init-exists", { paths: taken.join(", ") }), text("init-elsewhere"));
@@ -99,7 +114,7 @@ export const init = defineCommand({
     );
     if (program?.server !== undefined && findInstalled(server) === undefined)
       out.write(`\n${wordsOf(explainMissing(program.server, server), out.language)}\n`);
-    printNextSteps(guardCommandsIn(project.home, out), project, design, program, hasOwnServer);
+    printNextSteps(guardCommandsIn(project.home, out), project, language, program, hasOwnServer);
     return Promise.resolve(ExitCode.AS_EXPECTED);
   },
 });
@@ -117,42 +132,82 @@ function chooseServer(program: ProgramTemplate | undefined, named: string): stri
 }
 
 /**
- * @param design the name of the file to which the template `source` is written
+ * @param source the template of the design
  * @param server takes the place of the template's usual server
  */
 function filesFor(
   project: Project,
   source: string,
-  design: string,
+  language: Language,
   program: ProgramTemplate | undefined,
   server: string,
 ): NewFile[] {
+  const { extension, configuration } = language;
   const template = (name: string): string => {
-    const content = readFileSync(new URL(name, TEMPLATES), "utf8").replaceAll("./design.mjs", `./${design}`);
-    return program === undefined ? content : adaptToProgram(content, program);
+    const content = readFileSync(new URL(name, TEMPLATES), "utf8");
+    const adapted = program === undefined ? content : adaptToProgram(content, program);
+    return adapted.replaceAll(/(?<=\.\/(?:design|scenario)\.)mjs/g, extension);
   };
+  const module = (name: string, typed: string, purpose: MessageId): NewFile => ({
+    path: join(project.folder, `${name}.${extension}`),
+    content: extension === "ts" ? typed : toJavaScript(typed),
+    purpose,
+  });
   const adapter = nameOwnProgram(template(source), project, program);
   // Each program of Valkey has the name of Redis's program, with another beginning.
   const typed = server === "valkey-server" ? adapter.replaceAll("redis-", "valkey-") : adapter;
-  const code = design.endsWith(".ts") ? typed : toJavaScript(typed);
-  const copy = (name: string, purpose: MessageId, from = ""): NewFile => ({
-    path: join(project.folder, name),
-    content: template(from + name),
-    purpose,
-  });
+  const designPurpose = program === undefined ? "init-design" : DESIGN_PURPOSES[program.subject ?? "server"];
+  const workflow = fillWorkflow(addChecks(template("workflow.yml"), language), project);
   return [
-    ...(program?.files ?? []).map(({ name, purpose, from }) => copy(name, purpose, from)),
-    {
-      path: join(project.folder, design),
-      content: `// ${design}\n${code}`,
-      purpose: program === undefined ? "init-design" : DESIGN_PURPOSES[program.subject ?? "server"],
-    },
+    ...(program?.files ?? []).map(({ name, purpose, from = "" }) => ({
+      path: join(project.folder, name),
+      content: template(from + name),
+      purpose,
+    })),
+    module("design", `// design.${extension}\n${typed}`, designPurpose),
     ...(program?.subject === undefined
-      ? [copy("scenario.mjs", "init-scenario"), copy("design.test.mjs", "init-test"), ...keepCases(project)]
-      : [{ ...copy("cases.test.mjs", "init-cases-test"), path: join(project.folder, "design.test.mjs") }]),
-    { path: workflowPath(project), content: fillWorkflow(template("workflow.yml"), project), purpose: "init-workflow" },
+      ? [
+          module("scenario", template("scenario.ts"), "init-scenario"),
+          module("design.test", template("design.test.mjs"), "init-test"),
+          ...keepCases(project),
+        ]
+      : [module("design.test", template("cases.test.mjs"), "init-cases-test")]),
+    ...(configuration === undefined ? [] : [configureTypes(join(project.folder, configuration), program)]),
+    { path: workflowPath(project), content: workflow, purpose: "init-workflow" },
     ...ignoreOutputs(join(project.folder, ".gitignore"), program?.outputs ?? []),
   ];
+}
+
+function configureTypes(path: string, program: ProgramTemplate | undefined): NewFile {
+  const compilerOptions = {
+    // The adapters of programs have no type annotations.
+    strict: program === undefined,
+    noEmit: true,
+    target: "es2023",
+    module: "preserve",
+    allowImportingTsExtensions: true,
+    skipLibCheck: true,
+    types: ["node"],
+  };
+  const include = ["design.ts", "design.test.ts", ...(program?.subject === undefined ? ["scenario.ts"] : [])];
+  return { path, content: `${JSON.stringify({ compilerOptions, include }, null, 2)}\n`, purpose: "init-tsconfig" };
+}
+
+/** Returns the commands that check the files which were written. */
+function listChecks({ extension, configuration }: Language): string[] {
+  return [
+    ...(configuration === undefined ? [] : [`tsc --project ${configuration}`]),
+    `vitest run design.test.${extension}`,
+  ];
+}
+
+/** Faultline removes types without checking them, so a workflow for TypeScript also runs the checks. */
+function addChecks(workflow: string, language: Language): string {
+  if (language.configuration === undefined) return workflow;
+  const steps = listChecks(language).map(
+    (command) => `      - run: ${NPM.exec} --no-install ${command}\n        working-directory: "."\n`,
+  );
+  return workflow.replace(/^ +# A violation becomes/m, (comment) => steps.join("") + comment);
 }
 
 /** The workflow's run is undecided without its folder of cases, and Git keeps a folder only if it has a file. */
@@ -249,13 +304,19 @@ function writeAll(files: readonly NewFile[]): void {
   }
 }
 
+/** Returns the packages that the checks need. The earlier steps for an application install its test runner. */
+function listTools(language: Language, isApplication: boolean): string[] {
+  return [...(isApplication ? [] : ["vitest"]), ...(language === JAVASCRIPT ? [] : ["typescript", "@types/node"])];
+}
+
 function printNextSteps(
   out: Terminal,
   { folder, home, manager }: Project,
-  design: string,
+  language: Language,
   program: ProgramTemplate | undefined,
   hasOwnServer: boolean,
 ): void {
+  const design = `design.${language.extension}`;
   const ownServer = hasOwnServer ? program?.ownServer : undefined;
   const fileToEdit = (hasOwnServer ? undefined : program?.files[0]?.name) ?? design;
   const build = program?.build === undefined ? [] : [program.build(manager.exec)];
@@ -287,11 +348,12 @@ function printNextSteps(
     step("init-next-hunt", ...(install === undefined ? enter : []), ...build, `${hunt} ${limit}`);
     step("init-next-break", ...build, hunt);
   }
+  const missing = listTools(language, isApplication).filter((name) => !isInstalled(name));
   step(
     hasOwnServer || program?.subject === "server" ? "init-next-own-test" : "init-next-test",
-    ...(isInstalled("vitest") || isApplication ? [] : [`${add} vitest`]),
+    ...(missing.length === 0 ? [] : [`${add} ${missing.join(" ")}`]),
     ...build,
-    `${manager.exec} vitest run design.test.mjs`,
+    ...listChecks(language).map((command) => `${manager.exec} ${command}`),
   );
   if (isApplication) step("init-next-own-application");
 }

@@ -38,13 +38,14 @@ export async function checkFirstSteps(home, archive) {
   const replayed = await expectStatus(replay, 1, "the command that it names replays the failure");
   check("first steps: the replay names the same cause", namesCause(replayed), replayed);
 
-  const compiler = `node "${join(root, "node_modules/typescript/lib/tsc.js")}" --noEmit --strict --module preserve`;
+  const compiler = `node "${join(root, "node_modules/typescript/lib/tsc.js")}" --typeRoots "${join(root, "node_modules/@types")}"`;
   for (const file of readdirSync(join(root, "cli/project/templates/designs"))) {
     const name = basename(file, ".ts");
     await expectStatus(`npx faultline init ${name} --template ${name} --typescript`, 0);
-    await expectStatus(`${compiler} ${name}/design.ts`, 0, `the template ${name} has correct types`);
-    await expectStatus(`cd ${name} && npx faultline run ./scenario.mjs --seeds 10`, 0);
+    await expectStatus(`${compiler} --project ${name}`, 0, `the template ${name} has correct types`);
+    await expectStatus(`cd ${name} && npx faultline run ./scenario.ts --seeds 10`, 0);
   }
   const examples = "node_modules/faultline/examples/*/repaired.ts";
-  await expectStatus(`${compiler} --allowImportingTsExtensions ${examples}`, 0, "the examples have correct types");
+  const options = "--noEmit --strict --module preserve --allowImportingTsExtensions";
+  await expectStatus(`${compiler} ${options} ${examples}`, 0, "the examples have correct types");
 }

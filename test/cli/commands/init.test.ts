@@ -167,7 +167,7 @@ test.each([
   expect([(await answer(`init ${folder}`)).code, read(folder, ".gitignore")]).toEqual([0, after]);
 });
 
-test.each(["chain", "failover", "raft", "quorum"])(
+test.each(["chain", "failover", "raft", "quorum", "log-service"])(
   "the template %s has no types, and one line to break",
   async (name) => {
     const folder = newFolder();
@@ -178,14 +178,27 @@ test.each(["chain", "failover", "raft", "quorum"])(
   },
 );
 
+test("with --typescript, the workflow checks the types and runs the tests, beside a project's own configuration", async () => {
+  const folder = newFolder();
+  writeFileSync(join(folder, "tsconfig.json"), "mine");
+  await answer(`init ${folder} --typescript`);
+  expect(read(folder, "tsconfig.json")).toBe("mine");
+  expect(stepsOf(folder, WORKFLOW).slice(3, 5)).toMatchObject([
+    { run: "npx --no-install tsc --project tsconfig.faultline.json" },
+    { run: "npx --no-install vitest run design.test.ts" },
+  ]);
+});
+
 test("with --typescript, the design keeps its types, and every file and step names it", async () => {
   const folder = newFolder();
   const { out } = await answer(`init ${folder} --typescript`);
   expect(read(folder, "design.ts")).toContain("(key: string)");
-  for (const text of [out, ...["scenario.mjs", "design.test.mjs", WORKFLOW].map((file) => read(folder, file))]) {
+  for (const text of [out, ...["scenario.ts", "design.test.ts", WORKFLOW].map((file) => read(folder, file))]) {
     expect(text).toContain("./design.ts");
-    expect(text).not.toContain("design.mjs");
+    expect(text).not.toContain(".mjs");
   }
+  const { include } = JSON.parse(read(folder, "tsconfig.json")) as { include: string[] };
+  expect(include.sort()).toEqual(readdirSync(folder).filter((name) => name.endsWith(".ts")));
 });
 
 test("a mistyped template is answered with the right name", async () => {
