@@ -1,20 +1,66 @@
 /** Repeats a run with one thing changed, to tell whether the design is to blame for what went wrong. */
+import { warnings } from "../host/warnings.ts";
 import { realProgramOf } from "../topologies/definition/real-program.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
+import { runWithLedger } from "./controls/run-with-ledger.ts";
 import { excusesHarm } from "./faults/excuse.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import { definitionOf } from "./faults/fault-table.ts";
-import { dataOutcomeOf, withExcuse } from "./judge/data-outcome.ts";
+import { dataOutcomeOf, UNJUDGED, withExcuse } from "./judge/data-outcome.ts";
 import { markOldBuild, withoutUpgrades } from "./judge/naming/old-build.ts";
 import type { Plan } from "./plans/plan.ts";
+import { NOTHING_TESTED } from "./results/tested.ts";
 import type { RunPlanOptions, RunReport } from "./run.ts";
 import type { Finding } from "./scenario.ts";
+import type { RunFailure } from "./simulate-plan.ts";
+import { tryCalmly } from "./workloads/calm-repetition.ts";
 
 /** Simulates and judges a plan once, on the design that is under test. */
 export type RunOnce = (plan: Plan, options: RunPlanOptions) => Promise<RunReport>;
 
+/** Runs a plan, and repeats it as often as its verdict needs. */
+export async function runAndRepeat(
+  runOn: (design: Topology, plan: Plan, options: RunPlanOptions) => Promise<RunReport>,
+  topology: Topology,
+  plan: Plan,
+  options: RunPlanOptions,
+): Promise<RunReport> {
+  const run: RunOnce = (each, more) => runOn(topology, each, more);
+  const attribute = (more: RunPlanOptions): Promise<RunReport> => runAndAttribute(run, topology, plan, more);
+  if (plan.cluster.isLone === true) return warnings.mute(() => attribute(options));
+  const report = await runWithLedger(attribute, run, topology, plan, options);
+  if (report.failure !== undefined) return { ...report, failure: namingDrawnSettings(report.failure, plan) };
+  if (topology.workload !== undefined && report.data.state === "safe")
+    return { ...report, data: { ...report.data, ofWorkload: true } };
+  if (report.verdict !== "violated" || options.runsOnce === true || options.isRepetition === true) return report;
+  const problem = await tryCalmly(topology, plan, report, (design, calm) => runOn(design, calm, unobserved(options)));
+  return problem === undefined ? report : withMistake(report, problem);
+}
+
+/** A run that cannot be judged has no story, but a drawn value may be the reason, as when a server refuses to start. */
+function namingDrawnSettings(failure: RunFailure, { drawnSettings = [], cluster }: Plan): RunFailure {
+  const names = drawnSettings.flatMap((drawn) => (drawn.in === "settings" ? drawn.names : []));
+  const values = names.map((name) => `${name} = ${JSON.stringify(cluster.settings?.[name])}`).join(", ");
+  return names.length === 0
+    ? failure
+    : { ...failure, message: `${failure.message} (randomly chosen settings: ${values})` };
+}
+
+/** Returns the report of a run that cannot be judged, because of a mistake in a user's workload. */
+export function withMistake(report: RunReport, message: string): RunReport {
+  const place = report.failure?.place ?? {
+    host: "",
+    task: "",
+    time: report.time,
+    event: report.events,
+    lastEvents: [],
+  };
+  const failure = { message, reason: message, place, exact: true };
+  return { ...report, verdict: "failed", findings: [], undecided: [], failure, tested: NOTHING_TESTED, data: UNJUDGED };
+}
+
 /** Runs a plan. If it begins with a server's old build and is violated, another run shows what that build does alone. */
-export async function runAndAttribute(
+async function runAndAttribute(
   run: RunOnce,
   topology: Topology,
   plan: Plan,
@@ -89,7 +135,7 @@ function withoutOperations({ related: _related, cycle: _cycle, ...finding }: Fin
 }
 
 /** Removes the options that show a run, for a further run that is never shown. */
-export function unobserved(options: RunPlanOptions): RunPlanOptions {
+function unobserved(options: RunPlanOptions): RunPlanOptions {
   const {
     trace: _trace,
     steps: _steps,
