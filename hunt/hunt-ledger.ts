@@ -4,14 +4,11 @@ import { ENOUGH_PLANNED } from "../runs/results/agreement.ts";
 import { CONTROLS, type Control, type LedgerRow } from "../runs/results/ledger.ts";
 import type { Counts } from "../runs/results/tally.ts";
 import { NOTHING_TESTED, total } from "../runs/results/tested.ts";
-import { topologies } from "../scenarios/catalogue.ts";
 import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";
 import type { DesignSurvey } from "../scenarios/survey/design-survey.ts";
 import { hasApplicationNodes, isReplicated } from "../scenarios/survey/node-roles.ts";
-import { modeOf } from "../topologies/definition/family.ts";
 import { countTolerated, toleratesKind, type FaultKind } from "../topologies/definition/fault-model.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
-import { withoutChanges } from "../topologies/definition/variant-name.ts";
 import { isJudged } from "./hunt-part.ts";
 import type { SearchedRun } from "./plan-runner.ts";
 import { RACE_WITH_DISK, type HuntSchedule } from "./schedule.ts";
@@ -32,11 +29,6 @@ interface ScheduledHunt {
   readonly survey: DesignSurvey;
   readonly schedule: HuntSchedule;
   readonly seed: number;
-}
-
-/** The project's own tests try the controls on the built-in designs. */
-export function needsControls({ id }: Topology): boolean {
-  return !topologies.has(modeOf(withoutChanges(id)));
 }
 
 /** Takes the rows of its controls out of a run, because the hunt owes them as a whole, and no single scenario does. */

@@ -99,7 +99,7 @@ function loadTrace(given: string): TraceScenario {
   const trace = inherited ?? readTrace(word, settings);
   if (isMainThread) setEnvironmentData(reference, trace);
   const name = basename(readablePath(word)).replace(/(\.[^.]*)(\.gz)?$/i, "");
-  return replayOf(name, trace, settings);
+  return { ...replayOf(name, trace, settings), listOwed: () => [] };
 }
 
 function readTrace(word: string, settings: TraceScenarioOptions): OperationTrace {

@@ -1,23 +1,33 @@
 import { allSettings } from "../evaluation/choice/design-settings.ts";
 import type { OwedRow } from "../runs/results/named-rows.ts";
 import type { Scenario } from "../runs/scenario.ts";
+import { topologies } from "../scenarios/catalogue.ts";
+import { modeOf } from "../topologies/definition/family.ts";
 import { toleratesKind, type FaultKind } from "../topologies/definition/fault-model.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
+import { withoutChanges } from "../topologies/definition/variant-name.ts";
+
+/** The project's own tests show that the built-in scenarios catch their controls on the built-in designs. */
+export function needsControls({ id }: Topology): boolean {
+  return !topologies.has(modeOf(withoutChanges(id)));
+}
 
 /**
- * Returns the rows with which the test of a scenario begins.
+ * Returns the rows with which the test of a scenario on a design begins; undefined if the test keeps no ledger.
  *
- * @param designs all on which the test runs
+ * @param designs all on which the scenario runs
  * @param areDefaults whether neither the scenario nor the user has chosen those designs
  */
 export function openLedger(
   scenario: Pick<Scenario, "listOwed">,
-  designs: readonly Topology[],
+  design: Topology,
+  designs: readonly Topology[] = [design],
   areDefaults = false,
-): OwedRow[] {
+): OwedRow[] | undefined {
+  if (scenario.listOwed === undefined) return needsControls(design) ? [] : undefined;
   // One plan may serve several designs, so a setting that Faultline or one of them declares need not be read by each.
   const declared = listDeclaredSettings(designs);
-  const rows = (scenario.listOwed?.() ?? []).filter(({ kind, name }) => kind !== "setting" || !declared.includes(name));
+  const rows = scenario.listOwed().filter(({ kind, name }) => kind !== "setting" || !declared.includes(name));
   const fitsSome = ({ name }: OwedRow): boolean =>
     name === "operator" || designs.some(({ faultModel }) => toleratesKind(faultModel, name as FaultKind));
   return rows.map((row) =>

@@ -21,7 +21,7 @@ import { loadScenario } from "../../loading/load-scenario.ts";
 import { openLedger } from "../../loading/open-ledger.ts";
 import type { OwedRow } from "../../runs/results/named-rows.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { isDataFile, isScenarioFile, isScenarioModule } from "../../loading/scenario-word.ts";
+import { isDataFile, isScenarioModule } from "../../loading/scenario-word.ts";
 import { TRACE_OPTIONS, withTraceOptions } from "../../loading/trace-options.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { expandDesignName } from "../../scenarios/definition/short-names.ts";
@@ -37,8 +37,8 @@ export interface Choice {
   readonly word: string;
   readonly topology: string;
   readonly expectation: Expectation;
-  /** The rows with which the test of a user's scenario begins. */
-  readonly ledger?: readonly OwedRow[];
+  /** The rows with which the test begins; undefined if it keeps no ledger. */
+  readonly ledger?: readonly OwedRow[] | undefined;
 }
 
 type Values = Readonly<Record<string, string | boolean | undefined>>;
@@ -106,8 +106,7 @@ export async function chooseAll(
     checkPlans(word, scenario, designs);
   }
   const areDefaults = given.length === 0 && scenario.hasDefaultDesigns === true;
-  const ledger = isScenarioFile(word) && { ledger: openLedger(scenario, designs, areDefaults) };
-  const choose = (topology: string): Choice => ({ ...chooseTopology(scenario, word, topology), ...ledger });
+  const choose = (topology: string): Choice => chooseTopology(scenario, word, topology, designs, areDefaults);
   return [choose(first), ...others.map(choose)];
 }
 
@@ -138,13 +137,20 @@ function named(command: string, name: string | undefined): string {
   );
 }
 
-function chooseTopology(scenario: Scenario, word: string, topology: string): Choice {
-  checkOperations(word, scenario, findTopology(topology));
+function chooseTopology(
+  scenario: Scenario,
+  word: string,
+  topology: string,
+  designs?: readonly Topology[],
+  areDefaults?: boolean,
+): Choice {
+  const design = findTopology(topology);
+  checkOperations(word, scenario, design);
   // Without an expectation of the scenario, a design is expected to keep its promises.
   const expectation = [...scenario.expectations].find(([each]) => isSameTopology(each, topology))?.[1] ?? {
     kind: "holds",
   };
-  return { scenario, word, topology, expectation };
+  return { scenario, word, topology, expectation, ledger: openLedger(scenario, design, designs, areDefaults) };
 }
 
 /** Returns the command that replays a seed. @param word the scenario's name, or the path of its file */

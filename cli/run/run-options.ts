@@ -18,7 +18,6 @@ import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
-import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { sweepModes } from "./sweep-modes.ts";
 import { sourcesOf } from "../../loading/sources.ts";
 import { plannedSeeds, seedsToRun, type SuiteRequest } from "./suite-request.ts";
@@ -160,10 +159,7 @@ export async function requestScenario(
   shard: Shard | undefined,
 ): Promise<SuiteRequest> {
   const [{ word }] = choices;
-  // Faultline's own tests show that its scenarios catch their controls on its designs, but not on those of users.
-  const modes = choices.map((choice) =>
-    requestMode({ ...(isOwnDesign(choice.topology) && { ledger: [] }), ...choice }),
-  );
+  const modes = choices.map((choice) => requestMode(choice));
   return {
     suite: undefined,
     modes,

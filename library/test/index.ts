@@ -37,7 +37,7 @@ import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { huntOnThisThread } from "./hunt.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
 import { openLedger } from "../../loading/open-ledger.ts";
-import { openTestLedger, SeedTest } from "./seed-test.ts";
+import { SeedTest } from "./seed-test.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 
 export type { DataResult, HarmResult } from "../../explain/data-result.ts";
@@ -199,7 +199,7 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
     checkOperations(scenario.name, scenario, design);
     const fitted = await fitScenario(scenario, design, () => surveyDesign(design, { drain: new NodeDrain() }));
     const areDefaults = own === undefined && scenario.hasDefaultDesigns === true;
-    const test = new SeedTest(fitted, id, design, openTestLedger(scenario, id, [...designs.values()], areDefaults));
+    const test = new SeedTest(fitted, id, design, openLedger(scenario, design, [...designs.values()], areDefaults));
     let firstUndecided: string | undefined;
     for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
       const { plan, report } = await test.run(seed);
@@ -343,7 +343,7 @@ function checkedPlan(plan: Plan): Plan {
 function openLedgerOfPlan({ scenario, faults, clients, cluster }: Plan, design: Topology): OwedRow[] | undefined {
   if (scenarios.has(scenario)) return undefined;
   const stated = { faults, clients, settings: Object.keys(cluster.settings ?? {}) };
-  return openLedger({ listOwed: () => listOwedRows([stated]) }, [design]);
+  return openLedger({ listOwed: () => listOwedRows([stated]) }, design);
 }
 
 /** Returns why a plan of fast-check is to count as undecided. */

@@ -6,7 +6,8 @@ import type { Scenario } from "../../runs/scenario.ts";
 import { planArbitrary, streamOf } from "../../runs/shrink/plan-arbitrary.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import type { FailureOptions } from "./failure.ts";
-import { openTestLedger, SeedTest } from "./seed-test.ts";
+import { openLedger } from "../../loading/open-ledger.ts";
+import { SeedTest } from "./seed-test.ts";
 
 /** What a drawn plan shares with all that fast-check has shrunk from it. */
 interface Search {
@@ -85,7 +86,7 @@ async function findBlindnessOf(
   id: string,
   design: Topology,
 ): Promise<readonly ExpectationProblem[]> {
-  const test = new SeedTest(scenario, id, design, openTestLedger(scenario, id, [design]));
+  const test = new SeedTest(scenario, id, design, openLedger(scenario, design));
   const listGaps = (): ExpectationProblem[] => test.problems.filter(isGap);
   for (let seed = 1; seed <= ENOUGH_PLANNED; seed++) {
     const { report } = await test.run(seed);

@@ -1,6 +1,5 @@
 import { nameIfStopped } from "../../host/nodejs/name-if-stopped.ts";
 import { runQuickly } from "../../hunt/plan-runner.ts";
-import { openLedger } from "../../loading/open-ledger.ts";
 import { activationsOf } from "../../runs/faults/fault-report.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
@@ -11,19 +10,8 @@ import { Tally } from "../../runs/results/tally.ts";
 import type { Tested } from "../../runs/results/tested.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { isOwnDesign } from "../../topologies/definition/family.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { headOf } from "./failure.ts";
-
-/** Returns the rows with which a test begins. A built-in scenario keeps no ledger on a built-in design. */
-export function openTestLedger(
-  scenario: Scenario,
-  id: string,
-  designs: readonly Topology[],
-  areDefaults = false,
-): OwedRow[] | undefined {
-  return scenario.listOwed !== undefined || isOwnDesign(id) ? openLedger(scenario, designs, areDefaults) : undefined;
-}
 
 /** Runs seeds of a scenario on this thread, and adds up their evidence. */
 export class SeedTest {

@@ -1,6 +1,7 @@
 /** A store with one plain flaw or none, and the means to test it as a user's scenario does. */
 import type { ScenarioFile } from "../../../library/test/index.ts";
-import { openTestLedger, SeedTest } from "../../../library/test/seed-test.ts";
+import { openLedger } from "../../../loading/open-ledger.ts";
+import { SeedTest } from "../../../library/test/seed-test.ts";
 import { designNamed, registered, scenarioOf } from "../../../loading/subjects.ts";
 import type { RunReport } from "../../../runs/run.ts";
 import { fitWithoutSurvey } from "../../../scenarios/fitted.ts";
@@ -44,7 +45,7 @@ type Plan = NonNullable<ScenarioFile["plan"]>;
 export async function testPlan(plan: Plan, given: Design | string, seeds = 4) {
   const id = registered(given);
   const [scenario, design] = [await scenarioOf({ plan }), await designNamed(id)];
-  const test = new SeedTest(fitWithoutSurvey(scenario, design), id, design, openTestLedger(scenario, id, [design]));
+  const test = new SeedTest(fitWithoutSurvey(scenario, design), id, design, openLedger(scenario, design));
   const reports: RunReport[] = [];
   for (let seed = 1; seed <= seeds; seed++) reports.push((await test.run(seed)).report);
   const { problems, tested } = test;
