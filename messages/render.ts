@@ -33,22 +33,23 @@ export function render(message: Message, language: Language = "en", others?: For
     const fields = Object.entries(params).map(([name, value]) => `${name}=${value}`);
     return [id, ...fields].join(" ");
   }
-  // Story messages, and the messages nested in them, show times with three significant digits.
-  if (others === undefined && /^(story|explain)-/.test(id)) {
-    const duration = (value: string | number): string => shown("duration", value, "time", language, undefined);
-    return render(message, language, new Map([["duration", duration]]));
-  }
   let text = "";
   for (const part of withClientNames(template, params).split(/(\{[^}]*\})/)) {
     const [, name, format] = /^\{(\w+)(?::(\w+))?\}$/.exec(part) ?? [];
     if (name === undefined) text = joined(text, part);
-    else if (format === "nested") text = joined(text, render(nestedIn(params, name), language, others));
+    else if (format === "nested")
+      text = joined(text, render(nestedIn(params, name), language, others ?? round(language)));
     else if (format === "upTo") text += describeUpperBound(params["least"], params[name], language);
     else if (format === "set" || format === "queue" || format === "from")
       text = joined(text, describeKeyAs(format, params[name], language));
     else text = joined(text, shown(name, params[name], format, language, others));
   }
   return text;
+}
+
+/** A nested message is a part of a sentence, so its durations have three digits, as those of the format "time" have. */
+function round(language: Language): Formats {
+  return new Map([["duration", (value) => shown("duration", value, "time", language, undefined)]]);
 }
 
 /** Renders the text with this id. */

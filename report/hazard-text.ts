@@ -12,7 +12,8 @@ import {
 } from "./hazard-table.ts";
 import { SECOND } from "../host/time.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
-import type { MessageId } from "../messages/english.ts";
+import { modeName } from "../messages/design-names.ts";
+import { isMessageId, type MessageId } from "../messages/english.ts";
 import { say, type Language } from "../messages/render.ts";
 import { SEEDS_PER_CELL } from "../scenarios/suites/comparison-suite.ts";
 import { HAZARDS, type Hazard } from "../scenarios/hazards/all.ts";
@@ -74,12 +75,11 @@ export function recordedNote({ rows, recorded }: HazardTable, language: Language
 }
 
 /** Names a row below its heading: "local reads". */
-export function rowName({ topology, group, family }: HazardRow, language: Language): string {
+export function rowName({ topology, group }: HazardRow, language: Language): string {
   if (group === "own") return topology;
-  if (topology === "single") return say(language, "hazard-row-single");
-  const name = say(language, `mode-name-${topology}`);
-  // The headings of WAL streaming already contain the first part of the name, such as "asynchronous".
-  return family === "wal-stream" ? name.replace(/^.*?(, |，)/, "") : name;
+  // A row has a text of its own if its heading already says a part of the mode's name, such as "asynchronous".
+  const own = `hazard-row-${topology}`;
+  return isMessageId(own) ? say(language, own) : (modeName(topology, language) ?? topology);
 }
 
 /** Names the outcome of a cell: "loses some". */

@@ -100,7 +100,10 @@ export type CommonFact =
       | { kind: "own-files"; hazard: "manifest" | "compaction" }
     >;
 
-/** The fields of facts, of trace events and of checkers' findings that name machines. The first is the one that acts. */
+/**
+ * The fields of facts, of trace events and of checkers' findings that name machines. A value does not tell that, because a
+ * user's key may be named like a machine. The tests of stories fail if another field names a machine.
+ */
 export const MACHINE_FIELDS: ReadonlySet<string> = new Set(
   `host hosts from to node peer client other writer successor deleter sender senders server primary standby holder holders
   candidate leader asked side otherSide subject processName otherProcessName`.split(/\s+/),

@@ -2,7 +2,7 @@ import { word } from "../../../explain/story/words/word.ts";
 import { expect } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { Message } from "../../../host/text/message.ts";
-import { evidenceOf, listParts, type Fact } from "../../../explain/story/fact.ts";
+import { evidenceOf, listParts, MACHINE_FIELDS, type Fact } from "../../../explain/story/fact.ts";
 import { languages, render } from "../../../messages/render.ts";
 import { MAX_CLUSTER_STEPS, MAX_LIFELINE_STEPS, MAX_STEPS, type Story } from "../../../explain/story/story.ts";
 import { storyOfRun, type TracedRun } from "../../../explain/story/story-of-run.ts";
@@ -91,6 +91,17 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
       expect(render(withoutData(message), language)).not.toMatch(/\{\w+(:\w+)?\}|undefined|NaN|story-/);
   const facts = [...story.steps.map(({ fact }) => fact), story.why, ...(story.facts ?? [])];
   expect(facts.flatMap(evidenceOf).filter((index) => traced.trace.records[index] === undefined)).toEqual([]);
+  expect(listUnknownMachineFields(facts, traced)).toEqual([]);
+}
+
+/** Returns the fields of facts that name a node, although lanes and plain names would overlook them. */
+function listUnknownMachineFields(facts: readonly Fact[], { topology, plan }: TracedRun): string[] {
+  const { nodes } = topology.place(plan.cluster);
+  return facts.flatMap(listParts).flatMap((part) =>
+    Object.entries(part)
+      .filter(([name, value]) => !MACHINE_FIELDS.has(name) && [value].flat().some((each) => nodes.includes(each)))
+      .map(([name]) => `${part.kind}.${name}`),
+  );
 }
 
 /** Blanks the fields that a sentence quotes, because data such as `{epoch:1}` looks like a placeholder. */
