@@ -1,10 +1,10 @@
 import { dirname, join, relative, sep } from "node:path";
 import { defineConfig } from "vite";
 import { computeBuildHash } from "./tooling/build-hash.js";
+import { COMPRESS_CHINESE } from "./tooling/compress-chinese.js";
 import { COMPRESS_RECORDS } from "./tooling/compress-records.js";
 import { ES_MODULES, PEERS } from "./tooling/library-modules.js";
 import { MINIFY } from "./tooling/readable-minify.js";
-import { SHARE_MESSAGE_IDS } from "./tooling/share-message-ids.js";
 import { PORTABLE_FOLDERS } from "./tooling/source-folders.js";
 
 const root = import.meta.dirname;
@@ -27,7 +27,7 @@ export default defineConfig({
   root,
   define: { __FAULTLINE_BUILD__: JSON.stringify(computeBuildHash(root)) },
   ssr: { noExternal: true },
-  plugins: [SHARE_MESSAGE_IDS, COMPRESS_RECORDS, MINIFY],
+  plugins: [COMPRESS_CHINESE, COMPRESS_RECORDS, MINIFY],
   build: {
     ssr: true,
     target: "node20.19",

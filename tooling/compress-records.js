@@ -3,6 +3,16 @@ import { deflateRawSync } from "node:zlib";
 
 const SUFFIX = ".compressed.js";
 
+/** Code for a module of the bundle. It defines `unpack`, which reverses {@link compress}. */
+export const UNPACK = `
+  import { inflateSync, strFromU8, strToU8 } from "fflate/browser";
+  const unpack = (text) => JSON.parse(strFromU8(inflateSync(strToU8(atob(text), true))));`;
+
+/** @param {unknown} data */
+export function compress(data) {
+  return deflateRawSync(JSON.stringify(data), { level: 9 }).toString("base64");
+}
+
 /**
  * Bundles the saved figures and the recorded runs in compressed form. Their names repeat so often that they shrink to a
  * quarter or less.
@@ -23,12 +33,8 @@ export const COMPRESS_RECORDS = {
   load: {
     filter: { id: /\.json\.compressed\.js$/ },
     handler(id) {
-      const json = JSON.stringify(JSON.parse(readFileSync(id.slice(0, -SUFFIX.length), "utf8")));
-      const packed = deflateRawSync(json, { level: 9 }).toString("base64");
-      return `
-        import { inflateSync, strFromU8, strToU8 } from "fflate/browser";
-        const unpack = (text) => JSON.parse(strFromU8(inflateSync(strToU8(atob(text), true))));
-        export default /* @__PURE__ */ unpack("${packed}");`;
+      const packed = compress(JSON.parse(readFileSync(id.slice(0, -SUFFIX.length), "utf8")));
+      return `${UNPACK} export default /* @__PURE__ */ unpack("${packed}");`;
     },
   },
 };

@@ -36,7 +36,7 @@ export const BUNDLE_SETTINGS = [
   "vite.config.ts",
   "tooling/library-modules.js",
   "tooling/readable-minify.js",
-  "tooling/share-message-ids.js",
+  "tooling/compress-chinese.js",
   "tooling/compress-records.js",
   "tooling/merge-chunks.js",
   "tooling/build-cli.js",
