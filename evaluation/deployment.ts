@@ -1,17 +1,17 @@
 /** How a design is set up on a system: its machines, its settings, and the failures that can strike it. */
 
 import type { Duration } from "../host/time.ts";
-import { memberUseOf } from "../topologies/member-use.ts";
+import { memberUseOf } from "../topologies/definition/members.ts";
 import { nodeNames } from "../topologies/replication/local-disks.ts";
 import type { NodePlacement, Placement } from "../topologies/definition/placement.ts";
+import { protocolOf, type Protocol } from "../topologies/definition/protocol.ts";
 import type { ClusterConfig, ClusterSettings, Topology } from "../topologies/definition/topology.ts";
-import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
-import { CHECKPOINT_BYTES } from "./object-store.ts";
 import { leaderSitesOf, placedMembersOf, type Member } from "./sites/sites.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "./system.ts";
 import { timeoutSettingsOf } from "./timeouts.ts";
 import { windowSettingsOf } from "./windows.ts";
 import { withPinned } from "../topologies/definition/settings.ts";
+import { describeStorage, storageServiceOf, type Storage } from "./storage.ts";
 
 /**
  * Turns off the content digest with which bug hunts compare replicas. It costs a read for each write, which `single`
@@ -27,7 +27,7 @@ export const MAX_SIMULATED_MACHINES = 12;
 
 /** Whether a design spreads its data over all machines, instead of keeping all of it on each. */
 export function isSharded(topology: Topology): boolean {
-  return topology.copies !== undefined;
+  return protocolOf(topology).sharding !== "none";
 }
 
 /** Returns how many times larger a design's cluster is than the simulated one. */
@@ -121,11 +121,19 @@ function configureCluster(topology: Topology, system: System): ClusterConfig {
       ...BATCHING,
       ...sharding,
       ...memberSettingsOf(topology, system, replicas),
-      ...(usesObjectStore(topology) ? { checkpointBytes: CHECKPOINT_BYTES } : {}),
+      ...storageServiceOf(topology, system)?.settings,
       ...timeoutSettingsOf(topology, system),
     },
   };
   return withPinned(config, topology);
+}
+
+export function protocolOn(topology: Topology, system: System): Protocol {
+  return protocolOf(topology, clusterOf(topology, system));
+}
+
+export function storageOf(topology: Topology, system: System): Storage {
+  return describeStorage(protocolOn(topology, system).storage, system);
 }
 
 export function placementOf(topology: Topology, system: System): Placement {
@@ -157,8 +165,8 @@ export function hasAllDataOnEachNode(topology: Topology, system: System): boolea
 }
 
 /** Whether the clients of a design spread their reads over all nodes, even if a load asks for reads at the primary. */
-export function readsAtAnyNode({ leaderless, settings }: Topology): boolean {
-  return leaderless === true || settings?.["reads"] === "local";
+export function readsAtAnyNode(topology: Topology): boolean {
+  return protocolOf(topology).reads === "any";
 }
 
 /** Returns how many disks store each part of the data. Machines with a shared disk use the same copy. */
@@ -175,7 +183,8 @@ export function bytesPerMachine(topology: Topology, system: System): number {
 
 /** Whether several machines of a design work on the same copy of the data. */
 export function sharesStorage(topology: Topology, system: System): boolean {
-  return replicasOf(topology, system) >= (usesObjectStore(topology) ? 1 : copiesOf(topology, system));
+  const copies = storageOf(topology, system).keeper === "service" ? 1 : copiesOf(topology, system);
+  return replicasOf(topology, system) >= copies;
 }
 
 export function hasOwnDisk({ mounts }: NodePlacement): boolean {

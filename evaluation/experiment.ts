@@ -5,14 +5,13 @@ import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import { PLAN_SCHEMA, type Plan } from "../runs/plans/plan.ts";
 import { familyOf } from "../topologies/families.ts";
 import type { ClusterSettings, Topology } from "../topologies/definition/topology.ts";
-import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { engineCostsOf, NOMINAL_COSTS, requestCostOf } from "./costs.ts";
 import { clusterOf } from "./deployment.ts";
-import { hardwareOf, linkOf, objectStoreOf, type Reduction } from "./hardware.ts";
-import { storageTimeOf } from "./object-store.ts";
+import { hardwareOf, linkOf, type Reduction } from "./hardware.ts";
 import { measuredSharesOf, placeLoad } from "./placed-load.ts";
 import { longestRoundTripOf, sitesOf } from "./sites/sites.ts";
 import { engineOf, scaleOf, type Size } from "./scale.ts";
+import { storageServiceOf, storageTimeOf } from "./storage.ts";
 import type { System } from "./system.ts";
 
 /** Everything that one measurement of a design depends on. */
@@ -113,7 +112,7 @@ export function planOf(
     seed,
     cluster: { ...cluster, engine, settings: { ...cluster.settings, ...settings } },
     ...hardware,
-    ...(usesObjectStore(topology) ? { objectStore: objectStoreOf(system, reduction) } : {}),
+    ...storageServiceOf(topology, system)?.hardware(reduction),
     // The server has as much memory as a node.
     disks: { ...hardware.disks, serverMemory: scale.cacheBytes },
     clients: [],

@@ -5,7 +5,7 @@
  * - `down`: nanoseconds until writes work again, from the beginning of the lag.
  * - `person`: 1 if a person had to act. Then `down` includes the time that the system allows for calling one.
  * - `assumed`: 1 if writes did not work again during the run. Then `down` is the time of the repair, and after a
- *   lost disk also that of a restore from the object store.
+ *   lost disk also that of a restore from its storage service.
  * - `lost`: acknowledged writes that are gone, at the system's rate. null if nothing could be read at the end.
  * - `lostTime`: the time before the failure in which they were acknowledged.
  * - `everything`: 1 if data from before the run is gone too, so that only a backup helps.
@@ -17,6 +17,7 @@ import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { ownTopologies } from "../scenarios/definition/own-topologies.ts";
 import type { NodePlacement } from "../topologies/definition/placement.ts";
+import { protocolOf } from "../topologies/definition/protocol.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import {
   canStrike,
@@ -30,7 +31,6 @@ import {
   placementOf,
   shardsOf,
 } from "./deployment.ts";
-import { restoreTimeOf } from "./object-store.ts";
 import { leaderSitesOf, roundTripBetween, type Member } from "./sites/sites.ts";
 import type { FailureKind, System } from "./system.ts";
 import { failoverTimeoutOf, type Setting } from "./timeouts.ts";
@@ -45,6 +45,7 @@ import {
   type Conditions,
 } from "./experiment.ts";
 import { withoutChanges } from "../topologies/definition/variant-name.ts";
+import { restoreTimeOf } from "./storage.ts";
 
 /**
  * Each seed injects the failure at a different offset within this window, because failure detectors run periodically.
@@ -330,7 +331,7 @@ function outageIn(metrics: RunMetrics, conditions: Conditions, outage: Outage): 
   const restore = erases ? restoreTimeOf(conditions.topology, conditions.system) : 0;
   if (back === undefined) return { down: repairOf(kind, conditions.system) + restore, person: 0, assumed: 1 };
   // The few keys of this experiment may all be in one range. The loss of a machine that leads only others tells nothing.
-  if (back === 0 && kind !== "replica" && conditions.topology.settings?.["placement"] === "ranges")
+  if (back === 0 && kind !== "replica" && protocolOf(conditions.topology).sharding === "ranges")
     return { down: null, person: null, assumed: null };
   // A design that needs no person for this failure is back before the person reacts.
   const hasPerson = isAttended(conditions, kind) || findPromotedStandby(conditions, outage) !== undefined;

@@ -2,7 +2,6 @@ import { MICROSECOND, MILLISECOND, SECOND, type Duration } from "../host/time.ts
 import type { ClusterMachines } from "../runs/cluster.ts";
 import { linkProfile, type DiskNumbers, type NetworkNumbers } from "../runs/plans/hardware.ts";
 import { NETWORK, NVME, type DiskProfile } from "../sim/fs/disk-profile.ts";
-import type { ObjectStoreNumbers } from "../topologies/definition/placement.ts";
 import { NOMINAL_COSTS, type CostConstant } from "./costs.ts";
 import type { Latency, System } from "./system.ts";
 
@@ -56,19 +55,6 @@ export function hardwareOf(
   };
 }
 
-/** Returns the simulated object store of a system. */
-export function objectStoreOf({ objectStore }: System, { cores, speed }: Reduction = UNREDUCED): ObjectStoreNumbers {
-  const { write, read, bandwidth, errors } = objectStore;
-  return {
-    read: read.p50,
-    readP99: worst(read),
-    write: write.p50,
-    writeP99: worst(write),
-    bandwidth: Math.ceil(bandwidth / (cores * speed)),
-    errorsPerMillion: Math.round(errors * 1_000_000),
-  };
-}
-
 /** Returns a link with a given round trip. On a short link, a sixth of that time is jitter. */
 export function linkOf(roundTrip: Duration): NetworkNumbers {
   const like = roundTrip < MILLISECOND / 2 ? "rack" : roundTrip < 10 * MILLISECOND ? "region" : "cross-region";
@@ -104,6 +90,6 @@ function capacityOf({ bandwidth, queueDepth }: DiskProfile, iops: number, read: 
   return { bandwidth: Math.ceil(bandwidth / factor), iops: Math.ceil(reached / factor) };
 }
 
-function worst({ p50, p99 }: Latency): Duration {
+export function worst({ p50, p99 }: Latency): Duration {
   return Math.max(p50, p99);
 }

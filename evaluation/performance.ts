@@ -7,11 +7,9 @@ import { expectedOperations, LOAD_CLIENTS, type Load } from "../runs/load/load.t
 import type { RunMetrics } from "../runs/metrics/measure-run.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
-import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { requestCostOf } from "./costs.ts";
 import { MAX_SIMULATED_MACHINES, multipleOf, primariesOf, replicasOf, shardsOf } from "./deployment.ts";
-import { hardwareOf, linkOf, objectStoreOf, UNREDUCED, type Reduction } from "./hardware.ts";
-import { storageTimeOf, STORE_TIME } from "./object-store.ts";
+import { hardwareOf, linkOf, UNREDUCED, type Reduction } from "./hardware.ts";
 import { measuredSharesOf } from "./placed-load.ts";
 import { scaleOf } from "./scale.ts";
 import { longestRoundTripOf } from "./sites/sites.ts";
@@ -31,6 +29,7 @@ import {
   type TimedLoad,
   type Conditions,
 } from "./experiment.ts";
+import { storageServiceOf, storageTimeOf } from "./storage.ts";
 
 /** A rate at which requests hardly ever overlap, and enough requests for a median. */
 const REST = { rate: 200, operations: 120 } as const;
@@ -117,14 +116,15 @@ type ReadFrom = NonNullable<Load["readFrom"]>;
 
 /**
  * Latency at the system's rate. Values: those at rest, writeP99, readP99, `traffic`, the bytes sent for each
- * operation, and those of {@link objectRequestsOf}.
+ * operation, and those of {@link serviceUsageOf}.
  */
 export function underLoad(readFrom: ReadFrom): Experiment {
   const loadOf = (conditions: Conditions): TimedLoad => {
     const { system, topology, size } = conditions;
     const rate = Math.ceil(system.load.rate / loadReductionOf(system).cores / multipleOf(topology, system));
-    const ofStore = usesObjectStore(topology) ? Math.min(MAX_OPERATIONS, Math.ceil((rate * STORE_TIME) / SECOND)) : 0;
-    const operations = Math.max(scaleOf(system, size).operations, tailOperationsOf(system), ofStore);
+    const minTime = storageServiceOf(topology, system)?.minLoadTime ?? 0;
+    const ofService = Math.min(MAX_OPERATIONS, Math.ceil((rate * minTime) / SECOND));
+    const operations = Math.max(scaleOf(system, size).operations, tailOperationsOf(system), ofService);
     return { ...latencyLoad(conditions, rate, operations), readFrom };
   };
   return {
@@ -137,7 +137,7 @@ export function underLoad(readFrom: ReadFrom): Experiment {
       ...latencyOf("writeP99", conditions.system, (site) => p99Of(metrics, `load-write-latency${site}`)),
       ...latencyOf("readP99", conditions.system, (site) => p99Of(metrics, `load-read-latency${site}`)),
       traffic: trafficOf(metrics, loadOf(conditions)),
-      ...objectRequestsOf(metrics, conditions),
+      ...serviceUsageOf(metrics, conditions),
     }),
   };
 }
@@ -154,16 +154,15 @@ function trafficOf(metrics: RunMetrics, load: Load): number {
   return Math.round(sumOf(metrics, "network-bytes") / expectedOperations(load));
 }
 
-/** Returns the values `objectWrites` and `objectReads` of a design with an object store: its requests in an hour. */
-function objectRequestsOf(metrics: RunMetrics, { topology }: Conditions): SeedValues {
-  if (!usesObjectStore(topology)) return {};
+/** Returns the requests of an hour to a design's storage service. */
+function serviceUsageOf(metrics: RunMetrics, { topology, system }: Conditions): SeedValues {
   // A saturated load lasts until its operations are done, which is much longer than its planned time.
   const time = sumOf(metrics, "load-answer-gap") * sumOf(metrics, "load-answered") || sumOf(metrics, "load-time");
   const hourly = (metric: string): number => Math.round((sumOf(metrics, metric) * 60 * MINUTE) / time);
-  return { objectWrites: hourly("object-writes"), objectReads: hourly("object-reads") };
+  return storageServiceOf(topology, system)?.usage(hourly) ?? {};
 }
 
-/** Operations per second of a saturated cluster. Values: rate, traffic, and those of {@link objectRequestsOf}. */
+/** Operations per second of a saturated cluster. Values: rate, traffic, and those of {@link serviceUsageOf}. */
 export function throughput(readFrom: ReadFrom): Experiment {
   const loadOf = (conditions: Conditions): TimedLoad => {
     const inFlight = clusterInFlightOf(conditions);
@@ -177,7 +176,7 @@ export function throughput(readFrom: ReadFrom): Experiment {
     values: (metrics, conditions) => ({
       rate: rateOf(metrics, conditions, saturationOf(conditions)),
       traffic: trafficOf(metrics, loadOf(conditions)),
-      ...objectRequestsOf(metrics, conditions),
+      ...serviceUsageOf(metrics, conditions),
     }),
     check: (values, conditions) => checkAtFullSpeed(values, conditions, readFrom),
   };
@@ -238,14 +237,14 @@ function saturatingLoad(conditions: Conditions, inFlight: number, operations: nu
 function saturatingPlan(conditions: Conditions, load: TimedLoad, reduction: Reduction): Plan {
   // Requests queue far longer than under the system's load, and must not look like a failure.
   const system = { ...withLongerWaits(conditions.system, reduction), timeouts: PATIENT };
-  const hasStore = usesObjectStore(conditions.topology);
+  const service = storageServiceOf(conditions.topology, system);
   // Uploads are slowed down with the machines, and would never end within the usual timeout.
-  const uploads = hasStore ? { storeTimeout: MAX_RETRY } : {};
-  const settings = { ...conditions.settings, ...uploads };
+  const uploads = service?.timeouts.map(([setting]) => [setting, MAX_RETRY] as const) ?? [];
+  const settings = { ...conditions.settings, ...Object.fromEntries(uploads) };
   const plan = planOf({ ...conditions, system, settings }, `throughput-reading-${load.readFrom}`, load, reduction);
   // The client that users' designs have for the store gives up after a fixed time, and would repeat a slowed upload for
   // ever. So their store keeps its bandwidth. If that makes the estimate too high, checkAtFullSpeed corrects it.
-  const store = hasStore && isOwnDesign(conditions.topology.id) ? { objectStore: objectStoreOf(system) } : {};
+  const store = isOwnDesign(conditions.topology.id) ? service?.hardware() : undefined;
   // The bandwidth of a link follows from its real round trip, not from the longer one.
   const { bandwidth } = linkProfile(hardwareOf(conditions.system, reduction).network);
   return { ...plan, ...store, network: { ...linkOf(system.roundTrip["node-node"]), bandwidth } };

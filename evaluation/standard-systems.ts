@@ -1,7 +1,7 @@
 import { MICROSECOND, MILLISECOND, type Duration } from "../host/time.ts";
 import { topologies } from "../scenarios/catalogue.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
-import { DEFAULT_SYSTEM, type System } from "./system.ts";
+import { DEFAULT_SYSTEM, type System, hasServicesFor } from "./system.ts";
 import { usualTimeoutOf } from "./timeouts.ts";
 
 /** The modes to choose from: those that promise as much as each design can, and those that many systems use. */
@@ -20,6 +20,11 @@ export const MAIN_DESIGNS: readonly Topology[] = [
   "object-store:writer",
   "sharded:read-index",
 ].flatMap((id) => topologies.get(id) ?? []);
+
+/** Returns the main designs whose services a system has. */
+export function mainDesignsFor(system: System): Topology[] {
+  return MAIN_DESIGNS.filter((design) => hasServicesFor(system, design));
+}
 
 /** Returns a system whose machines are spread over three zones, or one in each zone if they are fewer. */
 function inZones(roundTrip: Duration, writeP99: Duration, count = 3, rate = DEFAULT_SYSTEM.load.rate): System {

@@ -1,6 +1,7 @@
 import * as v from "valibot";
 import { MILLISECOND, SECOND } from "../host/time.ts";
 import { natural } from "../runs/plans/basic-schemas.ts";
+import { SERVICES } from "../topologies/definition/placement.ts";
 import { costsFor } from "./costs.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, type System } from "./system.ts";
 
@@ -30,7 +31,7 @@ const { load, objectStore, prices, repair, replication } = DEFAULT_SYSTEM;
  * Optional fields are missing in measurements of versions 1 and 2. Their defaults describe how those were made: for
  * example, each design had its own timeout, and in version 1 all machines held a copy, and some failures never struck.
  * Version 3 gained the fields of the object store later, and no built-in design of earlier files used one.
- * It also gained `needs.failures`, `machines.storage` and the sites later.
+ * It also gained `needs.failures`, `machines.storage`, the sites and `lacks` later.
  */
 const stored = v.strictObject({
   sites: v.exactOptional(
@@ -60,6 +61,7 @@ const stored = v.strictObject({
     v.strictObject({ write: latency, read: latency, bandwidth: positive, errors: share }),
     objectStore,
   ),
+  lacks: v.exactOptional(v.array(v.picklist(SERVICES))),
   roundTrip: v.strictObject({ "client-primary": natural, "node-node": natural, "within-zone": v.optional(natural) }),
   timeouts: v.optional(v.strictObject({ detection: positive, election: natural, lease: natural }), {
     detection: 400 * MILLISECOND,

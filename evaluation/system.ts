@@ -1,5 +1,7 @@
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "../host/time.ts";
 import { S3_STANDARD } from "../runs/services/object-store.ts";
+import type { ServiceName } from "../topologies/definition/placement.ts";
+import type { Topology } from "../topologies/definition/topology.ts";
 import { leaderSitesOf } from "./sites/sites.ts";
 
 /** How long an operation takes: half of all take at most `p50`, and one in a hundred takes more than `p99`. */
@@ -80,6 +82,8 @@ export interface System {
     /** The share of requests that fail with a transient error, from 0 to 1. */
     readonly errors: number;
   };
+  /** The services that the system does not have. No design that needs one of them is proposed. */
+  readonly lacks?: readonly ServiceName[];
   /** Round trips as `ping` measures them. */
   readonly roundTrip: {
     /** From the clients to the machine that accepts writes when the load begins. */
@@ -213,6 +217,7 @@ const HOUR: Duration = 60 * MINUTE;
 
 /** A year has 8,766 hours. As `needs.minutesAYear`, this value allows any downtime. */
 export const MINUTES_A_YEAR = 8_766 * 60;
+export const HOURS_A_MONTH = 8_766 / 12;
 
 /**
  * Three machines with eight cores and NVMe drives in one rack, where traffic costs nothing. With these costs, Raft is
@@ -289,7 +294,7 @@ export const DEFAULT_SYSTEM: System = {
 /**
  * Resets the fields that do not affect runs to their defaults. Other needs, prices or failure rates need no new runs.
  */
-export function measuredPart(system: System): System & { readonly leaders?: readonly string[] } {
+export function measuredPart({ lacks: _, ...system }: System): System & { readonly leaders?: readonly string[] } {
   const { needs, failuresAYear, prices } = DEFAULT_SYSTEM;
   const machines = { ...system.machines, storage: DEFAULT_SYSTEM.machines.storage };
   const replication = { ...DEFAULT_SYSTEM.replication, lag: system.replication.lag };
@@ -298,6 +303,10 @@ export function measuredPart(system: System): System & { readonly leaders?: read
   const of = system.needs.siteLoss?.of;
   const siteLoss = of && { siteLoss: { of } };
   return { ...system, ...leaders, machines, needs: { ...needs, ...siteLoss }, failuresAYear, prices, replication };
+}
+
+export function hasServicesFor({ lacks = [] }: System, { services = [] }: Topology): boolean {
+  return !services.some((service) => lacks.includes(service));
 }
 
 export function withCopies(system: System, copies: number): System {

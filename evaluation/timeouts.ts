@@ -1,11 +1,12 @@
 /** How the timeouts of a system become the settings of a design. */
 
 import { MILLISECOND, SECOND, type Duration } from "../host/time.ts";
+import { protocolOf } from "../topologies/definition/protocol.ts";
 import type { ClusterSettings, Topology } from "../topologies/definition/topology.ts";
-import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { electionRoundTripOf, longestRoundTripOf } from "./sites/sites.ts";
 import { DEFAULT_SYSTEM, type System } from "./system.ts";
 import { withPinned } from "../topologies/definition/settings.ts";
+import { storageServiceOf, type RaisedTimeout } from "./storage.ts";
 
 /** etcd's guide to tuning asks for an election timeout of at least ten round trips. */
 const TIMEOUT_FACTOR = 10;
@@ -17,8 +18,6 @@ const STORE_TICKS = 10;
 const ELECTIONS_PER_LEASE = 5;
 /** Patroni renews its lease of 30 s every 10 s, and tries for 10 s. */
 const RENEWALS = 3;
-/** About the size of the largest table or piece of log that a design puts into the object store. */
-const LARGEST_OBJECT = 4 << 20;
 
 /** A field of a system that causes a figure, such as "timeouts.detection", and the time that the runs used for it. */
 export interface Setting {
@@ -26,28 +25,27 @@ export interface Setting {
   readonly value: Duration;
 }
 
-/** Returns the timeout after which a design fails over by itself; undefined if it has none, or is a user's own. */
+/** Returns the timeout after which a design fails over by itself; undefined if it states none. */
 export function failoverTimeoutOf(topology: Topology, system: System): Setting | undefined {
   const usual = systemTimeoutOf(topology, system);
   if (usual === undefined) return undefined;
   // The name of a variant may give another timeout than the system.
   const pinned = withPinned({ replicas: 0, engine: {} }, topology).settings ?? {};
   const { leaseTerm, tick, electionTicks } = pinned;
-  if (timeoutNameOf(topology) === "lease") return { ...usual, value: Number(leaseTerm ?? usual.value) };
+  if (protocolOf(topology).detector === "lease") return { ...usual, value: Number(leaseTerm ?? usual.value) };
   if ((tick ?? electionTicks) === undefined) return usual;
   const used = { ...electionSettings(usual.value), ...pinned };
   return { ...usual, value: Number(used["tick"]) * Number(used["electionTicks"]) };
 }
 
 function systemTimeoutOf(topology: Topology, system: System): Setting | undefined {
-  const name = timeoutNameOf(topology);
-  if (name === undefined) return undefined;
+  const { detector: name, failover } = protocolOf(topology);
+  if (name === "none") return undefined;
   const { timeouts } = system;
   const used = timeouts[name] === 0 ? "detection" : name;
-  // A lease in the object store need not outlast an election, but it must outlast slow writes to the store.
-  const min = usesObjectStore(topology)
-    ? storeExchangeOf(system)
-    : (name === "lease" ? ELECTIONS_PER_LEASE : 1) * exchangeOf(system);
+  // A lease in a service need not outlast an election, but it must outlast slow writes to that service.
+  const service = failover === "storage" ? storageServiceOf(topology, system) : undefined;
+  const min = service?.minTimeout ?? (name === "lease" ? ELECTIONS_PER_LEASE : 1) * exchangeOf(system);
   return { path: `timeouts.${used}`, value: Math.max(timeouts[used], min) };
 }
 
@@ -59,19 +57,9 @@ export function usualTimeoutOf(system: System): Duration {
   return Math.max(DEFAULT_SYSTEM.timeouts.detection, Math.ceil(min / SECOND) * SECOND);
 }
 
-function timeoutNameOf({ id }: Topology): "election" | "lease" | undefined {
-  if (/^wal-stream:.*supervised|^sharded:.*wal-stream|^object-store:writer/.test(id)) return "lease";
-  return /^(?:raft|sharded):/.test(id) ? "election" : undefined;
-}
-
 /** Returns the shortest election timeout that an operator would choose. */
 function exchangeOf(system: System): Duration {
   return TIMEOUT_FACTOR * (electionRoundTripOf(system) + system.disk.sync.p50);
-}
-
-/** Returns the shortest time after which an operator would let a request to the object store count as lost. */
-function storeExchangeOf({ roundTrip, objectStore: { write } }: System): Duration {
-  return Math.max(TIMEOUT_FACTOR * (roundTrip["node-node"] + write.p50), RENEWALS * write.p99);
 }
 
 /**
@@ -82,16 +70,15 @@ export function timeoutSettingsOf(topology: Topology, system: System): ClusterSe
   const { roundTrip, disk } = system;
   const exchange = exchangeOf(system);
   const withAnyMember = TIMEOUT_FACTOR * (roundTrip["node-node"] + disk.sync.p50);
-  const upload = Math.ceil((LARGEST_OBJECT * SECOND) / system.objectStore.bandwidth);
-  const raised: readonly (readonly [name: string, wanted: number, usual: number])[] = [
+  const raised: readonly RaisedTimeout[] = [
     ["electionTicks", Math.ceil(exchange / TICK), STORE_TICKS],
     ["roundTrip", longestRoundTripOf(system), MILLISECOND],
     ["silence", withAnyMember, SECOND],
     ["patience", withAnyMember, 2 * SECOND],
     ["waitTimeout", exchange, 2 * SECOND],
-    ["storeTimeout", usesObjectStore(topology) ? storeExchangeOf(system) + upload : 0, SECOND],
+    ...(storageServiceOf(topology, system)?.timeouts ?? []),
   ];
-  const isLease = timeoutNameOf(topology) === "lease";
+  const isLease = protocolOf(topology).detector === "lease";
   // The renewals must fit into the lease that a variant has chosen, whereas its ticks replace only their own setting.
   const chosen = (isLease ? failoverTimeoutOf : systemTimeoutOf)(topology, system);
   const timeout = chosen?.value ?? Math.max(system.timeouts.detection, exchange);

@@ -20,6 +20,7 @@ import { didYouMean } from "../terminal/arguments.ts";
 import { GUARD } from "../runs/design-guard.ts";
 import { UserDesignGuard } from "./guard/user-design-guard.ts";
 import { prepareRealIo } from "./guard/real-io.ts";
+import { problemOfProtocol } from "./check-protocol.ts";
 import { problemOfSettings } from "./check-settings.ts";
 import { importSettings } from "./import-module.ts";
 import { loadProblem } from "./load-problem.ts";
@@ -102,6 +103,8 @@ export function checkedTopology(word: string, exported: unknown): Topology {
   if (design.workload !== undefined && design.operations !== undefined)
     throw refused(word, text("topology-two-workloads"), WORKLOAD_HINT);
   const topology = completeTopology(design);
+  const ofProtocol = problemOfProtocol(topology);
+  if (ofProtocol !== undefined) throw refused(word, ofProtocol, text("topology-protocol-hint"));
   warnOfShortDurations(word, topology);
   const program = realProgramOf(topology);
   const setUps = new KeptSetUps(topology, loaded.has(word));
@@ -154,6 +157,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   workload: 0,
   ordersAllWrites: 0,
   faultModel: 0,
+  protocol: 0,
   groups: 0,
   settings: 0,
   opensEngine: 0,

@@ -14,7 +14,7 @@ type SystemField = { [Group in keyof System]-?: Group | `${Group}.${keyof System
  * or from the report of another version. Where a type lists Faultline's own names, each of them must have a text.
  */
 export type Family =
-  | Complete<"about", `about-${SystemField | "system" | "units" | "load.from"}`>
+  | Complete<"about", `about-${Exclude<SystemField, "lacks"> | "system" | "units" | "load.from"}`>
   | Complete<"costs-even", `costs-even-${CostConstant | "all"}`>
   | Complete<"fault", `fault-${FaultKind}`>
   | Complete<"hunt-promise", `hunt-promise-${PromiseName}`>

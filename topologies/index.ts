@@ -130,6 +130,7 @@ export { findKeys, readOperation, type Readable } from "./operations/read-operat
 export { ReadWriteNode } from "./serving/read-write-node.ts";
 export { failed, refusalOf, uncertain, type Refusal } from "./operations/refusal.ts";
 export { toleratesLostDisks, nodeNames, onLocalDisks } from "./replication/local-disks.ts";
+export type { Protocol } from "./definition/protocol.ts";
 export { holding } from "./definition/roles.ts";
 export { NOT_PRIMARY, notPrimary, RoutedClient } from "./clients/routed-client.ts";
 export { serveClients } from "./serving/serve.ts";

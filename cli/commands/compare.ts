@@ -5,7 +5,7 @@ import { EXPERIMENT_IDS, SPEED_EXPERIMENTS, type ExperimentId } from "../../eval
 import { designsIn, keepExhausted, withOnlyOwn, type Measurements } from "../../evaluation/saved/measurements.ts";
 import { withShipped } from "../../evaluation/saved/shipped.ts";
 import type { Size } from "../../evaluation/scale.ts";
-import { MAIN_DESIGNS, STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
+import { MAIN_DESIGNS, STANDARD_NAMES, mainDesignsFor } from "../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { SEEDS, listTooLarge, seriesOf } from "../../evaluation/wanted-runs.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
@@ -33,7 +33,6 @@ import { ExitCode } from "../shell/exit-code.ts";
 import { DESIGN_ARGUMENT, WORKERS_OPTION } from "../../terminal/syntax.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 
 const DEFAULT_PATH = join(REPORT_FOLDER, MEASUREMENTS_JSON);
 
@@ -140,7 +139,7 @@ export const compare = defineCommand({
       throw new UsageError(text("error-exclusive", { one: "--quick", other: longer }));
     }
     const file = system === undefined ? undefined : readSystemFile(system);
-    const builtIn = MAIN_DESIGNS.filter((design) => file?.lacksObjectStore !== true || !usesObjectStore(design));
+    const builtIn = file === undefined ? MAIN_DESIGNS : mainDesignsFor(file.system);
     const request = {
       // Add the built-in designs to a choice among only the user's designs, because a built-in design may be better.
       designs: [

@@ -1,6 +1,7 @@
-/** What a mode guarantees and assumes. All of it follows from the promises and the fault model that hunts test. */
+/** What a mode guarantees and assumes. Its guarantees are the promises that hunts test, within its fault model. */
 
 import type { Duration } from "../../host/time.ts";
+import { protocolOf } from "../../topologies/definition/protocol.ts";
 import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { isSharded, placementOf } from "../deployment.ts";
@@ -49,14 +50,20 @@ export function guaranteesOf(
   reader: Reader,
 ): Guarantees {
   const tookOver = takeover !== undefined && takeover.assumes === undefined;
+  const { failover } = protocolOf(topology);
   const isAutomatic = tookOver && topology.promises.some(({ property }) => property === "progress");
-  const isAttended = topology.onCall !== undefined && takeover?.assumes !== "repair";
+  const isAttended = failover === "operator" && takeover?.assumes !== "repair";
   return {
     durability: durabilityOf(topology, failures),
     failover: isAttended ? "person" : isAutomatic ? "automatic" : "none",
     reads: readPromiseOf(topology, reader),
-    assumesClocks: !topology.faultModel.within.has("suspend"),
+    assumesClocks: reliesOnClocks(topology),
   };
+}
+
+/** A variant has the fault model of its base, even if it reads by a lease. */
+export function reliesOnClocks(topology: Topology): boolean {
+  return protocolOf(topology).reads === "lease" || !topology.faultModel.within.has("suspend");
 }
 
 export function durabilityOf(
@@ -131,6 +138,6 @@ export type EffortStep = (typeof EFFORT_STEPS)[number];
 export function effortStepOf(topology: Topology, system: System): EffortStep {
   if (isSharded(topology)) return "shards";
   if (placementOf(topology, system).nodes.length === 1) return "single";
-  const goesOn = topology.promises.some(({ property }) => property === "progress");
-  return goesOn && topology.onCall === undefined ? "automatic" : "manual";
+  const { failover } = protocolOf(topology);
+  return failover === "majority" || failover === "storage" ? "automatic" : "manual";
 }

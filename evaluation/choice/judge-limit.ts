@@ -3,7 +3,6 @@ import type { Figure } from "../figures/figures.ts";
 import { robustnessOf, SCATTER } from "../figures/robustness.ts";
 import type { Measurements } from "../saved/measurements.ts";
 import type { LimitJudgement, Need } from "./judgements.ts";
-import { isEstimated } from "./sites/estimated.ts";
 
 /** A design must be able to carry this many times the load, which is an average. */
 export const HEADROOM = 1.5;
@@ -23,7 +22,7 @@ export function judgeLimit(
   figure: Figure,
   limit: number,
 ): LimitJudgement {
-  if (isEstimated(figure))
+  if (figure.source === "formula")
     return { need, is: judgeEstimate(figure, limit, unstated.includes(need)), figure, limit, proven: false };
   const robustness = robustnessOf(figure, limit, topology, measurements);
   const side = robustness.side === "within" ? "met" : "missed";

@@ -4,11 +4,11 @@ import { frequencyOf, isSurvivable, replicasOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
 import { costDependsOnLoad } from "../figures/cost.ts";
 import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
-import type { Figure } from "../figures/figures.ts";
-import { restoreTimeOf } from "../object-store.ts";
-import { seedsOf, type Measurements } from "../saved/measurements.ts";
+import { samplesOf, type Figure } from "../figures/figures.ts";
+import { seedsOf, type Measurements, valuesOf } from "../saved/measurements.ts";
 import { consistencyOf, type FailureKind } from "../system.ts";
 import type { SeedValues } from "../experiment.ts";
+import { restoreTimeOf } from "../storage.ts";
 import {
   boundsAgeByClock,
   durabilityOf,
@@ -21,7 +21,7 @@ import {
 } from "./guarantees.ts";
 import { HEADROOM, judgeLimit, type JudgedDesign } from "./judge-limit.ts";
 import { judgeLoss } from "./judge-loss.ts";
-import { findMeasuredLoad, judgeLatency, judgeThroughput, qualifyCost } from "./judge-other-load.ts";
+import { findMeasuredLoad, judgeLatency, judgeThroughput, qualifyCost, withSource } from "./judge-other-load.ts";
 import {
   doubtsOf,
   missedBy,
@@ -38,7 +38,6 @@ import type { KnownFigures } from "./known-figures.ts";
 import { isSameLoad } from "./load-ratios.ts";
 import { judgeStorage } from "./obstacles.ts";
 import { harmOfFailures } from "./several-failures.ts";
-import { isEstimated } from "./sites/estimated.ts";
 import { hasSiteLimit, judgeSiteLoss, keepWorst } from "./sites/judge-sites.ts";
 import { acknowledgesInOneZone } from "./sites/losses.ts";
 import { describeService, listLosses } from "./sites/site-figures.ts";
@@ -109,7 +108,7 @@ export class NeedsJudge implements JudgedDesign {
         ...route.judgements,
         ...budget,
       ]
-        .map((each) => markEstimate(this.waive(each)))
+        .map((each) => withoutProof(this.waive(each)))
         .sort((a, b) => NEEDS.indexOf(a.need) - NEEDS.indexOf(b.need)),
     });
     // Break ties by the missing throughput. Otherwise the report could say that a design is too slow, although reading
@@ -172,8 +171,8 @@ export class NeedsJudge implements JudgedDesign {
       const slow = this.figure(ids[need]);
       if (slow === undefined) {
         // The latency experiment is skipped if the first seed of the throughput experiment is below the load.
-        const mayBeSkipped = rate.seeds.some(({ value }) => value < load.rate);
-        if (this.runsOf([ids.experiment]).length === 0 && !mayBeSkipped) return undefined;
+        const mayBeSkipped = samplesOf(rate).some((value) => value < load.rate);
+        if (this.valuesOf(ids.experiment).length === 0 && !mayBeSkipped) return undefined;
         if (needs[need] === 0 || this.unstated.includes(need)) continue;
         // Too few operations for a p99 still show a limit to be missed if even their median exceeds it.
         const median = this.figure(ids.medians[need]);
@@ -181,7 +180,7 @@ export class NeedsJudge implements JudgedDesign {
         else judgements.push({ need, is: "missed", figure: median, limit: needs[need], isMedian: true, proven: false });
         continue;
       }
-      const witness = this.worst([ids.experiment], (values) => values[need] ?? 0);
+      const witness = this.worst(ids.experiment, (values) => values[need] ?? 0);
       const limit = needs[need] === 0 ? Infinity : needs[need];
       const atRest = need === "writeP99" ? this.figure("write-at-rest") : undefined;
       judgements.push({ ...judgeLatency(this, need, { latency: slow, rate, atRest }, limit), witness });
@@ -213,7 +212,8 @@ export class NeedsJudge implements JudgedDesign {
     if (!mayReadAtReplicas(this.topology, wanted)) return false;
     if (wanted === "any" || readPromiseOf(this.topology, "replica") === "linearizable") return true;
     const limit = wanted === "read-your-writes" ? Infinity : system.needs.readAge;
-    return this.figure("replica-age")?.seeds.every(({ value }) => value <= limit) ?? false;
+    const age = this.figure("replica-age");
+    return age !== undefined && samplesOf(age).every((value) => value <= limit);
   }
 
   private judgeReads(reader: Reader): NeedJudgement {
@@ -233,11 +233,11 @@ export class NeedsJudge implements JudgedDesign {
     if (minutes === undefined || writes === undefined || time === undefined) return undefined;
     const [costliest] = testedFailures(topology, this.measurements)
       .map((failure) => {
-        const runs = this.runsOf([failure]);
+        const [runs, totals] = [this.valuesOf(failure), samplesOf(minutes)];
         // If this experiment has fewer seeds than the total downtime, cycle through them as the total does. Otherwise a
         // part could exceed the total.
-        const down = minutes.seeds.reduce((sum, _, at) => sum + (runs[at % runs.length]?.values["down"] ?? 0), 0);
-        return { failure, part: (frequencyOf(failure, topology, system) * down) / minutes.seeds.length / MINUTE };
+        const down = totals.reduce((sum, _, at) => sum + (runs[at % runs.length]?.["down"] ?? 0), 0);
+        return { failure, part: (frequencyOf(failure, topology, system) * down) / totals.length / MINUTE };
       })
       .sort((a, b) => b.part - a.part);
     const downtime = judgeLimit(this, "minutesAYear", minutes, system.needs.minutesAYear);
@@ -245,7 +245,7 @@ export class NeedsJudge implements JudgedDesign {
     const { unit, value } = loss.figure;
     const isScaled =
       !isSameLoad(system.load, findMeasuredLoad(this)) && unit === "count" && value > 0 && value < Infinity;
-    return [isScaled ? { ...loss, estimated: "scaled" } : loss, ...this.judgeReturn(), { ...downtime, ...costliest }];
+    return [isScaled ? withSource(loss, "scaled") : loss, ...this.judgeReturn(), { ...downtime, ...costliest }];
   }
 
   private judgeLosses(writes: Figure, time: Figure): LimitJudgement {
@@ -259,11 +259,12 @@ export class NeedsJudge implements JudgedDesign {
     const judgement = judgeLoss(topology, ofMachines.system, { writes, time, durability, inOneZone, unverified });
     const { value, unit } = judgement.figure;
     if (value === 0) return judgement;
-    const witness = this.worst(failures, (values) =>
-      values["everything"] === 1 ? Infinity : (values[unit === "ns" ? "lostTime" : "lost"] ?? 0),
-    );
+    const lossOf = (values: SeedValues): number =>
+      values["everything"] === 1 ? Infinity : (values[unit === "ns" ? "lostTime" : "lost"] ?? 0);
+    const failure = findHighest(failures, (kind) => Math.max(...this.valuesOf(kind).map(lossOf)));
+    const witness = failure && this.worst(failure, lossOf);
     const mayKeepSome = value === Infinity && ofMachines.designs?.some(({ id }) => id === topology.id) === true;
-    return { failure: witness?.experiment, witness, ...judgement, ...(mayKeepSome && { mayKeepSome }) };
+    return { failure, witness, ...judgement, ...(mayKeepSome && { mayKeepSome }) };
   }
 
   /** Judges the longest outage, among the failures that some design could survive. */
@@ -276,32 +277,29 @@ export class NeedsJudge implements JudgedDesign {
     if (longest === undefined) return [];
     const { failure, figure } = longest;
     const found = judgeLimit(this, "writesBackWithin", figure, system.needs.writesBackWithin);
-    const witness = this.worst([failure], ({ down }) => down ?? 0);
+    const witness = this.worst(failure, ({ down }) => down ?? 0);
     const restore = failure === "disk" && figure.assumes !== undefined ? restoreTimeOf(this.topology, system) : 0;
     return [{ ...found, failure, witness, restore, proven: found.is === "missed" && figure.assumes === undefined }];
   }
 
-  private runsOf<Id extends ExperimentId>(
-    experiments: readonly Id[],
-  ): { readonly experiment: Id; readonly seed: number; readonly values: SeedValues }[] {
-    return experiments.flatMap((experiment) =>
-      seedsOf(this.measurements, { design: this.topology.id, experiment }).map((run) => ({ ...run, experiment })),
-    );
+  private valuesOf(experiment: ExperimentId): SeedValues[] {
+    return valuesOf(this.measurements, { design: this.topology.id, experiment });
   }
 
-  private worst<Id extends ExperimentId>(
-    experiments: readonly Id[],
-    valueOf: (values: SeedValues) => number,
-  ): (Witness & { readonly experiment: Id }) | undefined {
-    const runs = this.runsOf(experiments);
-    const values = runs.map((run) => valueOf(run.values));
-    const run = runs[values.indexOf(Math.max(...values))];
-    return run && { experiment: run.experiment, seed: run.seed };
+  private worst(experiment: ExperimentId, valueOf: (values: SeedValues) => number): Witness | undefined {
+    const runs = seedsOf(this.measurements, { design: this.topology.id, experiment });
+    const run = findHighest(runs, ({ values }) => valueOf(values));
+    return run && { experiment, seed: run.seed };
   }
 }
 
+function findHighest<Item>(items: readonly Item[], valueOf: (item: Item) => number): Item | undefined {
+  const values = items.map(valueOf);
+  return items[values.indexOf(Math.max(...values))];
+}
+
 /** No run shows a figure of the formula, so it proves nothing. */
-function markEstimate(judgement: NeedJudgement): NeedJudgement {
-  const isOfFormula = "figure" in judgement && isEstimated(judgement.figure);
-  return isOfFormula ? { ...judgement, estimated: "formula", witness: undefined, proven: false } : judgement;
+function withoutProof(judgement: NeedJudgement): NeedJudgement {
+  const isOfFormula = "figure" in judgement && judgement.figure.source === "formula";
+  return isOfFormula ? { ...judgement, witness: undefined, proven: false } : judgement;
 }

@@ -1,6 +1,6 @@
 /** Judges figures that may have been measured with another load than the system's. */
 
-import type { Figure } from "../figures/figures.ts";
+import type { Figure, Source } from "../figures/figures.ts";
 import type { Factor } from "../saved/measurements.ts";
 import { judgeLimit, type JudgedDesign } from "./judge-limit.ts";
 import type { LimitJudgement } from "./judgements.ts";
@@ -32,7 +32,7 @@ export function judgeThroughput(design: JudgedDesign, rate: Figure, limit: numbe
   // The error of an estimate does not excuse a design that probably carries less than the load itself.
   const best = value * rate.value < load.rate ? value : high;
   const judgement = judgeRange(judgeTimes(value), judgeTimes(best), judgeTimes(low));
-  return { ...judgement, figure: multiplied(rate, value), estimated: "scaled" };
+  return { ...judgement, figure: multiplied(rate, value) };
 }
 
 /**
@@ -61,7 +61,7 @@ export function judgeLatency(
   // A lighter load shortens the queues, but not the round trips that a request needs even at rest.
   const best = Math.max(shrunk, Math.min(1, (atRest?.value ?? 0) / latency.value));
   const worst = around(Math.max(1, growth)).high;
-  return { ...judgeRange(judgeTimes(1), judgeTimes(best), judgeTimes(worst)), estimated: "other-load" };
+  return withSource(judgeRange(judgeTimes(1), judgeTimes(best), judgeTimes(worst)), "other-load");
 }
 
 /** Marks a cost that grows with the load, if another load was measured. A heavier one may exceed the budget. */
@@ -69,7 +69,11 @@ export function qualifyCost(design: JudgedDesign, judgement: LimitJudgement): Li
   const [{ load }, measuredLoad] = [design.measurements.system, findMeasuredLoad(design)];
   if (isSameLoad(load, measuredLoad)) return judgement;
   const isOpen = judgement.is === "met" && isHeavier(load, measuredLoad);
-  return { ...judgement, ...(isOpen && { is: "unsure", isUndecided: true }), estimated: "scaled" };
+  return withSource(isOpen ? { ...judgement, is: "unsure", isUndecided: true } : judgement, "scaled");
+}
+
+export function withSource(judgement: LimitJudgement, source: Source): LimitJudgement {
+  return { ...judgement, figure: { ...judgement.figure, source } };
 }
 
 /**
@@ -82,5 +86,5 @@ function judgeRange(likely: LimitJudgement, best: LimitJudgement, worst: LimitJu
 
 function multiplied(figure: Figure, factor: number): Figure {
   const seeds = figure.seeds.map(({ seed, value }) => ({ seed, value: value * factor }));
-  return { ...figure, value: figure.value * factor, seeds, interval: undefined };
+  return { ...figure, value: figure.value * factor, source: "scaled", seeds, interval: undefined };
 }

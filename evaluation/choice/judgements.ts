@@ -59,7 +59,7 @@ export interface LimitJudgement extends Judged {
   readonly bound?: Duration;
   /** Whether the design's promises say nothing about a lost disk, which the system expects. */
   readonly lacksWipe?: true;
-  /** For an outage: the part of it in which the data is downloaded from the object store. */
+  /** For an outage: the part of it in which the data is restored from a storage service. */
   readonly restore?: Duration;
   /**
    * Whether writes are acknowledged before a second zone has them. No run shows that loss, because a simulated zone
@@ -73,14 +73,9 @@ export interface LimitJudgement extends Judged {
   readonly mayKeepSome?: true;
   /** Undefined for a loss, which promises decide, and for a limit that the user did not state. */
   readonly robustness?: Robustness;
-  /**
-   * Set if the figure was not measured with the system's load. It is then the value at the measured load, or a value
-   * that was calculated from it. "formula" if it was not measured at all.
-   */
-  readonly estimated?: "other-load" | "scaled" | "formula";
   /** The sites whose loss the figure is about. */
   readonly sites?: readonly string[];
-  /** Set if the error of that estimate could change the rank of the design, so that only a measurement can decide. */
+  /** Set if the error of an estimate could change the rank of the design, so that only a measurement can decide. */
   readonly isUndecided?: true;
   /** Set if the load has too few such operations for a p99, and the figure is their median. */
   readonly isMedian?: true;

@@ -2,7 +2,6 @@
 
 import { SECOND } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { requestCostOf } from "../costs.ts";
 import {
   bytesPerMachine,
@@ -12,6 +11,8 @@ import {
   machinesOf,
   readsAtAnyNode,
   replicasOf,
+  protocolOn,
+  storageOf,
 } from "../deployment.ts";
 import { siteLossNeedsOf } from "../sites/sites.ts";
 import { consistencyOf, type System } from "../system.ts";
@@ -63,7 +64,7 @@ export function obstaclesOf(
   system: System,
   unstated: readonly Need[],
 ): (Obstacle | StorageJudgement)[] {
-  const { needs, repair, objectStore, load, prices } = system;
+  const { needs, repair, load, prices } = system;
   const failures = exposureOf(topology, system);
   const [step, copies, durability] = [
     effortStepOf(topology, system),
@@ -72,7 +73,9 @@ export function obstaclesOf(
   ];
   const allowsNoLoss = failures.length > 0 && needs.lost === 0 && needs.lostTime === 0;
   const outlastsRto = failures.includes("machine") && repair.machine > needs.writesBackWithin;
-  const waitsForStore = usesObjectStore(topology) && durability === "keeps-writes";
+  const storage = storageOf(topology, system);
+  const waitsForStore = storage.keeper === "service" && storage.isAwaited;
+  const isReplaced = step !== "single" && protocolOn(topology, system).failover !== "none";
   const ofPlaces = findObstaclesOfPlaces(topology, system, durability === "keeps-writes" && !waitsForStore);
   const harm = harmOfFailures(topology, system, needs.failures);
   const found: Readonly<Record<Obstacle["kind"], boolean>> = {
@@ -85,8 +88,8 @@ export function obstaclesOf(
       consistencyOf(system),
       needs.readAge,
     ),
-    repair: step === "single" && outlastsRto,
-    person: step === "manual" && outlastsRto && repair.person > needs.writesBackWithin,
+    repair: !isReplaced && outlastsRto,
+    person: isReplaced && step === "manual" && outlastsRto && repair.person > needs.writesBackWithin,
     "machine-majority": outlastsRto && aftermathOfLeader(topology, system).hindrance === "no-majority",
     "zone-majority": ofPlaces["zone-majority"],
     "site-outage": ofPlaces["site-outage"],
@@ -96,7 +99,7 @@ export function obstaclesOf(
     processors: exceedsProcessors(topology, system),
     distance: ofPlaces.distance,
     "read-distance": ofPlaces["read-distance"],
-    "slow-store": waitsForStore && load.reads < 1 && objectStore.write.p50 > needs.writeP99,
+    "slow-store": waitsForStore && load.reads < 1 && storage.sync.p50 > needs.writeP99,
     machines: needs.budget > 0 && machinesOf(topology, system) * prices.machineMonth > needs.budget,
   };
   const obstacles = (Object.keys(found) as Obstacle["kind"][])

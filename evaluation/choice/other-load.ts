@@ -3,11 +3,11 @@
  * cannot measure.
  */
 
-import { restoreTimeOf } from "../object-store.ts";
 import { designsIn, type Batch, type LoadEstimate, type Measurements } from "../saved/measurements.ts";
 import { outlinedDesign } from "../saved/outline.ts";
 import { lighterRunsOf, shippedCopiesOf } from "../saved/shipped.ts";
 import { MAIN_DESIGNS } from "../standard-systems.ts";
+import { restoreTimeOf } from "../storage.ts";
 import type { System } from "../system.ts";
 import { isSameLoad, ratesOf, type Load } from "./load-ratios.ts";
 import { estimateRateFactor } from "./share-of-reads.ts";
@@ -19,7 +19,7 @@ export function withLoad(measurements: Measurements, load: Load): Measurements {
   return otherCopies.length === 0 ? own : { ...own, otherCopies };
 }
 
-/** Corrects the outages that include a download from the object store, which takes longer with more keys. */
+/** Corrects the outages that include a restore from a storage service, which takes longer with more keys. */
 function withKeys(measurements: Measurements, measuredKeys: number, keys: number): Measurements {
   if (keys === measuredKeys) return measurements;
   const { system, batches, designs = [] } = measurements;

@@ -2,6 +2,7 @@ import { toHalfWidth } from "../../checkers/text/full-width.ts";
 import type { Message } from "../../host/text/message.ts";
 import { parseDuration } from "../../host/parse-duration.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
+import type { ServiceName } from "../../topologies/definition/placement.ts";
 import { COST_CONSTANTS, costsFor } from "../costs.ts";
 import { commonRoundTripOf, describeSites } from "../sites/describe-sites.ts";
 import { isGroup, readLeaders, readLosses, readSites } from "../sites/read-sites.ts";
@@ -26,6 +27,8 @@ import {
   valueText,
   withValue,
   type Field,
+  describeLacks,
+  SERVICE_GROUPS,
 } from "./system-fields.ts";
 
 type MistakeKind = "p99" | "more-than-machines" | "one-copy" | "read-age" | "lost" | "lost-twice" | "group" | "unknown";
@@ -45,8 +48,6 @@ export interface ReadSystem {
   readonly system: System;
   /** The fields that the file does not contain, and that do not follow from its sites. */
   readonly defaults: readonly Field[];
-  /** Set if the file says `objectStore: false`, so that no design that needs one may be chosen. */
-  readonly lacksObjectStore?: true;
   /** All mistakes. If there are any, the system is of no use. */
   readonly mistakes: readonly Mistake[];
 }
@@ -67,13 +68,14 @@ export function readSystem(content: unknown): ReadSystem {
   const mistakes: Mistake[] = [];
   const given = new Map<string, number>();
   const placement = new Map<string, unknown>();
+  const lacks: ServiceName[] = [];
   visit(content, "");
   const requestCost = given.get(REQUEST_COST.path);
   for (const constant of COST_CONSTANTS) {
     const path = `costs.${constant}`;
     if (requestCost !== undefined && !given.has(path)) given.set(path, costsFor(requestCost)[constant]);
   }
-  let system = DEFAULT_SYSTEM;
+  let system: System = { ...DEFAULT_SYSTEM, ...(lacks.length > 0 && { lacks }) };
   for (const field of SYSTEM_FIELDS) system = withValue(system, field, given.get(field.path) ?? likely(field));
   system = addSites(system, placement, given, mistakes);
   for (const { path } of SYSTEM_FIELDS) {
@@ -104,11 +106,14 @@ export function readSystem(content: unknown): ReadSystem {
   // The sites say which machines hold the data, so the choice must not try other numbers of copies.
   const isPlaced = (path: string): boolean => system.sites !== undefined && path === "machines.copies";
   const defaults = listStatable(system).filter(({ path }) => !given.has(path) && !isPlaced(path));
-  const lacksObjectStore = (content as { readonly objectStore?: unknown } | null)?.objectStore === false;
-  return { system, defaults, mistakes, ...(lacksObjectStore && { lacksObjectStore }) };
+  return { system, defaults, mistakes };
 
   function visit(value: unknown, place: string): void {
-    if (place === "objectStore" && value === false) return;
+    const [, service] = SERVICE_GROUPS.find(([group]) => group === place) ?? [];
+    if (service !== undefined && value === false) {
+      lacks.push(service);
+      return;
+    }
     if (PLACEMENT_PATHS.includes(place)) {
       placement.set(place, value);
       return;
@@ -243,10 +248,12 @@ export function listChangeable(system: System): Field[] {
   return [...numbers, ...common, ...pairs];
 }
 
-/** Returns the fields that a file may state beside the sites of a system. */
-function listStatable({ sites }: System): readonly Field[] {
+/** Returns the fields that a file may state beside the sites of a system, and beside the services that it lacks. */
+function listStatable({ sites, lacks }: System): readonly Field[] {
+  const summaries = sites === undefined ? [] : [...SUMMARIES, "roundTrip.node-node"];
+  const lacking = Object.keys(describeLacks(lacks));
   return SYSTEM_FIELDS.filter(
-    ({ path }) => sites === undefined || ![...SUMMARIES, "roundTrip.node-node"].includes(path),
+    ({ path }) => !summaries.includes(path) && !lacking.some((group) => path.startsWith(`${group}.`)),
   );
 }
 
@@ -284,7 +291,7 @@ function contentOf(
     const group = names.reduce((outer, inner) => (outer[inner] ??= {}) as Record<string, unknown>, content);
     group[name] = value;
   }
-  return content;
+  return { ...content, ...describeLacks(system.lacks) };
 }
 
 /** Returns suggestions for an unknown name: the fields with that name in other groups, or else `names`. */

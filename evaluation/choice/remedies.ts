@@ -4,6 +4,7 @@
  */
 
 import { MINUTE } from "../../host/time.ts";
+import { protocolOf } from "../../topologies/definition/protocol.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { exposureOf, isSharded, lossBoundOf, replicasOf } from "../deployment.ts";
 import { FACTOR_THAT_MATTERS } from "../figures/figures.ts";
@@ -19,7 +20,6 @@ import { KnownFigures } from "./known-figures.ts";
 import { countBusyMachines, obstaclesOf } from "./obstacles.ts";
 import { listCopyCounts } from "./other-copies.ts";
 import { harmOfFailures } from "./several-failures.ts";
-import { electsLeader } from "./sites/arrangement.ts";
 import { fieldAt, valueOfField, withValue, type Field } from "./system-fields.ts";
 
 export interface SystemChange {
@@ -171,7 +171,7 @@ export function largerSystem(choice: Choice): Remedy | undefined {
     return chosen === undefined ? moreCopies(choice) : undefined;
   const hindered = standings.find(
     ({ topology, flaws }) =>
-      electsLeader(topology, system) &&
+      protocolOf(topology).failover === "majority" &&
       durabilityOf(topology, exposureOf(topology, system)) === "keeps-writes" &&
       flaws.every(
         (each) =>

@@ -1,11 +1,10 @@
 /** Counts copies and machines to tell what several failures at the same time do to a design. No run simulates them. */
 
 import { countTolerated } from "../../topologies/definition/fault-model.ts";
+import { countQuorum } from "../../topologies/definition/protocol.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
-import { copiesOf, replicasOf } from "../deployment.ts";
+import { copiesOf, replicasOf, protocolOn, storageOf } from "../deployment.ts";
 import type { System } from "../system.ts";
-import { durabilityOf, effortStepOf } from "./guarantees.ts";
 
 export type Harm = "no-copy-left" | "too-many-disks" | "too-few-left";
 
@@ -15,8 +14,8 @@ export type Harm = "no-copy-left" | "too-many-disks" | "too-few-left";
  */
 export function harmOfFailures(topology: Topology, system: System, failures: number): Harm | undefined {
   if (failures === 1) return undefined;
-  const [copies, hasStore] = [copiesOf(topology, system), usesObjectStore(topology)];
-  if (!hasStore && failures >= copies) return "no-copy-left";
+  const copies = copiesOf(topology, system);
+  if (storageOf(topology, system).keeper !== "service" && failures >= copies) return "no-copy-left";
   if (failures > countTolerated(topology.faultModel, "wipe", copies)) return "too-many-disks";
   const isRepairedInTime = system.repair.machine <= system.needs.writesBackWithin;
   const left = replicasOf(topology, system) + 1 - failures;
@@ -25,8 +24,7 @@ export function harmOfFailures(topology: Topology, system: System, failures: num
 
 /** Returns how many of the machines that serve a key must work for a write to succeed. */
 function machinesToWrite(topology: Topology, system: System): number {
-  if (usesObjectStore(topology)) return 1;
-  if (effortStepOf(topology, system) !== "manual") return Math.floor((replicasOf(topology, system) + 1) / 2) + 1;
-  // A primary that loses no acknowledged write waits for a replica.
-  return durabilityOf(topology, ["disk"]) === "keeps-writes" ? 2 : 1;
+  const { writeQuorum, failover } = protocolOn(topology, system);
+  const nodes = replicasOf(topology, system) + 1;
+  return Math.max(countQuorum(writeQuorum, nodes), failover === "majority" ? countQuorum("majority", nodes) : 1);
 }

@@ -3,6 +3,7 @@ import type { Message } from "../../host/text/message.ts";
 import { parseDuration } from "../../host/parse-duration.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { LARGEST_VALUE } from "../../runs/plans/plan.ts";
+import type { ServiceName } from "../../topologies/definition/placement.ts";
 import { CONSISTENCIES, DEFAULT_SYSTEM, MINUTES_A_YEAR, type System } from "../system.ts";
 
 const HOUR = 60 * MINUTE;
@@ -153,6 +154,18 @@ export const FILE_PATHS: readonly string[] = [
   ...SITE_LOSS_FIELDS.map(([, { path }]) => path),
   ...PLACEMENT_PATHS,
 ];
+
+/** The groups of fields that describe a service. A file sets such a group to `false` if the system lacks the service. */
+export const SERVICE_GROUPS: readonly (readonly [group: string, service: ServiceName])[] = [
+  ["objectStore", "object-store"],
+];
+
+/** Returns the fields by which a file says that a system lacks these services. */
+export function describeLacks(lacks: readonly ServiceName[] = []): Record<string, false> {
+  return Object.fromEntries(
+    SERVICE_GROUPS.flatMap(([group, service]) => (lacks.includes(service) ? [[group, false]] : [])),
+  );
+}
 
 export function fieldAt(path: string): Field {
   return SYSTEM_FIELDS.find((field) => field.path === path) as Field;

@@ -1,9 +1,9 @@
 import { SECOND } from "../../host/time.ts";
 import { WINDOW_ROUND_TRIPS } from "../../runs/load/load.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { primariesOf } from "../deployment.ts";
 import type { Measurements } from "../saved/measurements.ts";
+import { storageServiceOf } from "../storage.ts";
 import { figureOf } from "./figures.ts";
 
 /** This many requests in progress keep a machine that accepts writes busy, unless they wait for distant replicas. */
@@ -27,7 +27,7 @@ export function concurrencyOf(
   // takes several times as long as at rest.
   const roundTrip = Math.min(write.value, system.roundTrip["node-node"]);
   // An upload answers all its writes at once. Only a second batch keeps the processors busy during the next upload.
-  const batches = usesObjectStore(topology) ? 2 : 1;
+  const batches = storageServiceOf(topology, system) === undefined ? 1 : 2;
   const wait = Math.max(batches * write.value, WINDOW_ROUND_TRIPS * roundTrip);
   // By Little's law, the requests in progress are the rate times the time that each of them takes.
   return Math.max(REQUESTS_PER_PRIMARY * primariesOf(topology, system), Math.ceil((rate.value * wait) / SECOND));

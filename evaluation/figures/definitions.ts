@@ -2,7 +2,7 @@ import { MINUTE } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { exposureOf, frequencyOf } from "../deployment.ts";
 import type { ExperimentId } from "../experiments.ts";
-import { seedsOf, type Measurements } from "../saved/measurements.ts";
+import { seedsOf, type Measurements, valuesOf } from "../saved/measurements.ts";
 import type { FailureKind } from "../system.ts";
 import type { SeedValues } from "../experiment.ts";
 import { monthlyCost } from "./cost.ts";
@@ -70,7 +70,7 @@ const lostWrites: Definition = {
 /** Returns the share of the load that a design's primary carries; 1 if reads from replicas let it carry all. */
 export function carriedShareOf({ id }: Topology, measurements: Measurements): number {
   const [primary = 1, replicas = 0] = (["rate", "replicaRate"] as const).map((experiment) => {
-    const rates = seedsOf(measurements, { design: id, experiment }).map(({ values }) => values["rate"] ?? 0);
+    const rates = valuesOf(measurements, { design: id, experiment }).map((values) => values["rate"] ?? 0);
     const sum = rates.reduce((total, rate) => total + rate, 0);
     return rates.length === 0 ? undefined : sum / rates.length / measurements.system.load.rate;
   });
@@ -119,9 +119,13 @@ export const DEFINITIONS = {
     unit: "money",
     // A design that is too slow for the load has no "load" run, so take its traffic from the "rate" run.
     from: ({ id }, measurements) => [
-      seedsOf(measurements, { design: id, experiment: "load" }).length > 0 ? "load" : "rate",
+      valuesOf(measurements, { design: id, experiment: "load" }).length > 0 ? "load" : "rate",
     ],
-    of: (runs, topology, { system }) => monthlyCost(topology, system, [...runs.values()][0]),
+    of(runs, topology, { system, estimates, calculated = [] }) {
+      const borrowed = calculated.find(({ design, experiment }) => design === topology.id && runs.has(experiment));
+      const measuredLoad = estimates?.get(topology.id)?.measuredLoad ?? borrowed?.load;
+      return monthlyCost(topology, system, [...runs.values()][0], measuredLoad);
+    },
   },
 } as const satisfies Readonly<Record<string, Definition>>;
 

@@ -11,10 +11,10 @@ import { variedSystem, type Variation } from "../costs.ts";
 import { lossBoundOf } from "../deployment.ts";
 import { SPEED_EXPERIMENTS } from "../experiments.ts";
 import { repairOf, repairSettingOf } from "../failures.ts";
-import { seedsOf, type MeasuredSeed, type Measurements } from "../saved/measurements.ts";
+import { seedsOf, type Measurements, valuesOf } from "../saved/measurements.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "../system.ts";
 import { failoverTimeoutOf, type Setting } from "../timeouts.ts";
-import { slowRequestOf } from "../experiment.ts";
+import { slowRequestOf, type SeedValues } from "../experiment.ts";
 import { DEFINITIONS, rtoOf, type Definition, type FigureId, type Unit } from "./definitions.ts";
 
 /**
@@ -28,6 +28,12 @@ export interface SeedValue {
   readonly value: number;
 }
 
+/**
+ * Where a figure comes from. All but "simulation" are estimates: "other-load" was measured with another load than the
+ * system's, "scaled" was calculated from such a run, and a "formula" has stood in for some or all of the runs.
+ */
+export type Source = "simulation" | "other-load" | "scaled" | "formula";
+
 /** A figure of a design, with everything needed to say how sure it is. */
 export interface Figure {
   readonly id: FigureId;
@@ -38,9 +44,10 @@ export interface Figure {
    * design can lose all its data.
    */
   readonly value: number;
+  readonly source: Source;
   /** The 95 % interval; undefined if there are too few seeds for one. For losses, it is that of their share of runs. */
   readonly interval: Interval | undefined;
-  /** The value of every seed, to compare designs on the same seeds. */
+  /** The value of every seed, to compare designs on the same seeds. A figure of the formula has none. */
   readonly seeds: readonly SeedValue[];
   /** For losses: the runs that showed one. "0 of 12" leaves room for a share up to `interval.high`. */
   readonly runs: { readonly showing: number; readonly of: number } | undefined;
@@ -69,66 +76,74 @@ export function figureOf(
   variation?: Variation,
 ): Figure | undefined {
   // A design without runs may not fit the system at all, and would then throw when a definition places its nodes.
-  if (!measurements.batches.some(({ design }) => design === topology.id)) return undefined;
+  const { batches, calculated = [] } = measurements;
+  if (![batches, calculated].some((list) => list.some(({ design }) => design === topology.id))) return undefined;
   const system = variedSystem(measurements.system, variation);
   const { unit, from, of, rare }: Definition = DEFINITIONS[id];
-  const series = from(topology, measurements).map((experiment) => ({
-    experiment,
-    measured: seedsOf(measurements, {
+  const parts = from(topology, measurements).map((experiment) => {
+    const series = {
       design: topology.id,
       experiment,
       variation: SPEED_EXPERIMENTS.includes(experiment) ? variation : undefined,
-    }),
-  }));
-  if (series.some(({ measured }) => measured.length === 0)) return undefined;
-  const [longest = []] = series.map(({ measured }) => measured).sort((a, b) => b.length - a.length);
-  const seeds = longest.flatMap(({ seed }, place) => {
-    // An experiment with fewer seeds cycles through its seeds.
-    const runs = series.map(
-      ({ experiment, measured }) => [experiment, (measured[place % measured.length] as MeasuredSeed).values] as const,
-    );
-    const value = of(new Map(runs), topology, { ...measurements, system });
-    return value === undefined ? [] : [{ seed, value }];
+    };
+    const measured = seedsOf(measurements, series);
+    const known = measured.length > 0 ? measured.map(({ values }) => values) : valuesOf(measurements, series);
+    return { experiment, measured, known };
   });
-  if (seeds.length === 0) return undefined;
-  const all = series.flatMap(({ measured }) => measured);
+  if (parts.some(({ known }) => known.length === 0)) return undefined;
+  const [longest] = parts.toSorted((a, b) => b.known.length - a.known.length);
+  const samples = (longest?.known ?? []).flatMap((_, place) => {
+    // An experiment with fewer seeds cycles through its seeds.
+    const runs = parts.map(({ experiment, known }) => [experiment, known[place % known.length] as SeedValues] as const);
+    const value = of(new Map(runs), topology, { ...measurements, system });
+    return value === undefined ? [] : [{ seed: longest?.measured[place]?.seed, value }];
+  });
+  if (samples.length === 0) return undefined;
+  const isMeasured = parts.every(({ measured }) => measured.length > 0);
+  const seeds = samples.flatMap(({ seed, value }) => (isMeasured && seed !== undefined ? [{ seed, value }] : []));
+  const [all, worst] = [parts.flatMap(({ known }) => known), Math.max(...samples.map(({ value }) => value))];
   const common = {
     id,
     unit,
     better: unit === "per-second" ? "higher" : "lower",
+    source: isMeasured ? "simulation" : "formula",
     seeds,
-    builds: lastDays(all),
+    builds: lastDays(parts.flatMap(({ measured }) => measured)),
   } as const;
   if (rare !== true) {
     const kind = FAILURE_KINDS.find((each) => rtoOf(each) === id);
     const assumes = kind && assumptionOf(all, repairOf(kind, system));
     // If some seeds fail over in a second and others wait hours for a repair, the mean describes neither, so take the
     // maximum.
-    const value = assumes === "repair" ? Math.max(...seeds.map((seed) => seed.value)) : meanOf(seeds);
+    const value = assumes === "repair" ? worst : meanOf(samples);
     const setting = kind && settingOf(kind, assumes, topology, system);
     return { ...common, value, interval: meanInterval(seeds), runs: undefined, assumes, setting };
   }
-  const verified = all.filter(({ values }) => values["lost"] !== null);
-  const showing = verified.filter(({ values }) => values["everything"] === 1 || (values["lost"] ?? 0) > 0).length;
-  const worst = Math.max(...seeds.map(({ value }) => value));
+  const verified = all.filter(({ lost }) => lost !== null);
+  const showing = verified.filter(({ everything, lost }) => everything === 1 || (lost ?? 0) > 0).length;
+  const setting = worst > 0 && worst < Infinity ? causeOfLoss(verified, topology, system) : undefined;
+  const loss = { ...common, value: worst, assumes: undefined, setting };
+  if (!isMeasured) return { ...loss, interval: undefined, runs: undefined };
   return {
-    ...common,
-    value: worst,
+    ...loss,
     interval: showing === 0 ? { low: 0, high: maxUnseen(verified.length) } : shareInterval(showing, verified.length),
     runs: { showing, of: verified.length },
-    assumes: undefined,
-    setting: worst > 0 && worst < Infinity ? causeOfLoss(verified, topology, system) : undefined,
   };
+}
+
+/** Returns the value of each seed of a figure, or its only value if it has no seeds. */
+export function samplesOf({ seeds, value }: Figure): number[] {
+  return seeds.length === 0 ? [value] : seeds.map((seed) => seed.value);
 }
 
 /**
  * Returns undefined for a loss that the lag does not explain, and that no promise bounds. A longer run might lose more.
  */
-function causeOfLoss(runs: readonly MeasuredSeed[], topology: Topology, system: System): Setting | undefined {
+function causeOfLoss(runs: readonly SeedValues[], topology: Topology, system: System): Setting | undefined {
   const bound = lossBoundOf(topology);
   if (bound !== undefined) return { path: "loss-bounded", value: bound };
   const { lag } = system.replication;
-  const isLag = runs.every(({ values }) => (values["lostTime"] ?? 0) <= lag + 2 * slowRequestOf(topology, system));
+  const isLag = runs.every((values) => (values["lostTime"] ?? 0) <= lag + 2 * slowRequestOf(topology, system));
   return isLag ? { path: "replication.lag", value: lag } : undefined;
 }
 
@@ -144,13 +159,13 @@ function settingOf(
   return kind === "replica" ? undefined : failoverTimeoutOf(topology, system);
 }
 
-function assumptionOf(seeds: readonly MeasuredSeed[], repair: Duration): Figure["assumes"] {
+function assumptionOf(seeds: readonly SeedValues[], repair: Duration): Figure["assumes"] {
   // A short repair, such as the restart of a process, takes place during the run.
-  if (seeds.some(({ values }) => values["assumed"] === 1 || (values["down"] ?? 0) >= repair)) return "repair";
-  return seeds.some(({ values }) => values["person"] === 1) ? "person" : undefined;
+  if (seeds.some((values) => values["assumed"] === 1 || (values["down"] ?? 0) >= repair)) return "repair";
+  return seeds.some((values) => values["person"] === 1) ? "person" : undefined;
 }
 
-function meanOf(seeds: readonly SeedValue[]): number {
+function meanOf(seeds: readonly Pick<SeedValue, "value">[]): number {
   return seeds.reduce((sum, { value }) => sum + value, 0) / seeds.length;
 }
 

@@ -2,9 +2,8 @@
 
 import { MINUTE, SECOND, type Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { bytesPerMachine, copiesOf, isSharded, machinesOf } from "../deployment.ts";
-import { restoreBandwidthOf } from "../object-store.ts";
+import { storageServiceOf } from "../storage.ts";
 import type { System } from "../system.ts";
 
 const YEAR: Duration = 8_766 * 60 * MINUTE;
@@ -12,7 +11,7 @@ const YEAR: Duration = 8_766 * 60 * MINUTE;
 export interface Rebuild {
   /** The data on one machine. */
   readonly bytes: number;
-  /** Bytes per second: `replication.bandwidth`, or that of a restore if the design uses an object store. */
+  /** Bytes per second: `replication.bandwidth`, or that of a restore if the design has a storage service. */
   readonly bandwidth: number;
   readonly time: Duration;
   /** How long a copy is missing: `repair.machine`, and then the rebuild. */
@@ -30,7 +29,7 @@ export function rebuildOf(topology: Topology, system: System): Rebuild | undefin
   const [copies, machines] = [copiesOf(topology, system), machinesOf(topology, system)];
   if (copies < 2) return undefined;
   const bytes = bytesPerMachine(topology, system);
-  const bandwidth = usesObjectStore(topology) ? restoreBandwidthOf(topology, system) : replication.bandwidth;
+  const bandwidth = storageServiceOf(topology, system)?.restoreBandwidth ?? replication.bandwidth;
   const time = Math.ceil((bytes / bandwidth) * SECOND);
   const degraded = repair.machine + time;
   // The replicas of a shard are on consecutive machines, so a machine shares data with its neighbours on both sides.

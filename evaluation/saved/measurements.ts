@@ -33,8 +33,16 @@ export interface Measurements {
   readonly exhausted?: readonly ExhaustedRun[] | undefined;
   /** For each design, if the system has been given another load since the runs. No file contains it. */
   readonly estimates?: ReadonlyMap<string, LoadEstimate>;
+  /** What the formula gives for the series that have no runs. No file contains it. */
+  readonly calculated?: readonly CalculatedSeries[];
   /** Runs on the same machines with other numbers of copies, which the choice may take instead. No file contains them. */
   readonly otherCopies?: readonly Measurements[];
+}
+
+export interface CalculatedSeries extends Series {
+  /** The load of the runs from which the formula has taken the traffic and the requests. */
+  readonly load: System["load"];
+  readonly values: SeedValues;
 }
 
 /** The load of a design's runs, and the factors by which the system's share of reads changes their throughputs. */
@@ -109,6 +117,13 @@ export function seedsOf({ batches }: Measurements, series: Series): MeasuredSeed
       })),
     )
     .sort((a, b) => a.seed - b.seed);
+}
+
+/** Returns the values of each seed of a series, or else those that the formula gives for it. */
+export function valuesOf(measurements: Measurements, series: Series): SeedValues[] {
+  const runs = seedsOf(measurements, series);
+  const known = runs.length > 0 ? runs : (measurements.calculated ?? []).filter((each) => isSameSeries(each, series));
+  return known.map(({ values }) => values);
 }
 
 /** Adds the values of a seed. They replace those that another build has measured. */

@@ -8,9 +8,10 @@ import { completeTopology } from "../../topologies/definition/design.ts";
 import { FAULT_KINDS } from "../../topologies/definition/fault-model.ts";
 import type { ModePromise } from "../../topologies/definition/promises.ts";
 import { SERVICES } from "../../topologies/definition/placement.ts";
+import { protocolSchema } from "../../topologies/definition/protocol.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
-import { clusterOf, placementOf } from "../deployment.ts";
+import { clusterOf, placementOf, protocolOn } from "../deployment.ts";
 import type { System } from "../system.ts";
 
 export const outlineSchema = v.object({
@@ -22,7 +23,8 @@ export const outlineSchema = v.object({
   services: v.exactOptional(v.array(v.picklist(SERVICES))),
   leaderless: v.exactOptional(v.boolean()),
   isRealProgram: v.exactOptional(v.boolean()),
-  /** The machines, and the copies of each shard, on the system that the design was measured on. */
+  /** The protocol, the machines, and the copies of each shard, on the system that the design was measured on. */
+  protocol: v.exactOptional(protocolSchema),
   nodes: v.array(v.object({ name: v.string(), mounts: v.array(v.picklist(["local", "shared"])) })),
   sharedDisk: v.nullable(v.string()),
   copies: v.nullable(natural),
@@ -41,6 +43,7 @@ export function outlineOf(topology: Topology, system: System): Outline {
     ...(topology.services !== undefined && { services: [...topology.services] }),
     ...(topology.leaderless === true && { leaderless: true }),
     ...(realProgramOf(topology) !== undefined && { isRealProgram: true }),
+    protocol: protocolOn(topology, system),
     nodes: nodes.map(({ name, mounts }) => ({ name, mounts: [...mounts] })),
     sharedDisk: sharedDisk ?? null,
     copies: topology.copies?.(clusterOf(topology, system)) ?? null,
@@ -49,7 +52,7 @@ export function outlineOf(topology: Topology, system: System): Outline {
 
 /** Returns a topology that answers all questions about the design on its system, but cannot run. */
 export function outlinedDesign(outline: Outline): Topology {
-  const { id, summary, promises, nodes, sharedDisk, copies, services = [] } = outline;
+  const { id, summary, promises, nodes, sharedDisk, copies, services = [], protocol = {} } = outline;
   const refuse = (): never => {
     throw new TypeError(`the code of ${id} is not loaded`);
   };
@@ -57,6 +60,7 @@ export function outlinedDesign(outline: Outline): Topology {
     id,
     summary,
     services,
+    protocol,
     faultModel: { within: new Map(outline.tolerates) },
     place: () => ({ nodes, sharedDisk: sharedDisk ?? undefined }),
     startNode: refuse,

@@ -1,9 +1,8 @@
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { chooseDesign } from "../choice/choose.ts";
 import { isSharded, machinesOf } from "../deployment.ts";
 import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../standard-systems.ts";
-import { isMeasuredAlike, withCopies, type System } from "../system.ts";
+import { isMeasuredAlike, withCopies, type System, hasServicesFor } from "../system.ts";
 import { hasSystemLoad, seriesOf } from "../wanted-runs.ts";
 import twoMachines from "./many-reads-2-machines.json" with { type: "json" };
 import fiveMachines from "./many-reads-5-machines.json" with { type: "json" };
@@ -154,12 +153,14 @@ export function withShipped(own: Measurements | undefined): Measurements {
     return chooseDesign(MAIN_DESIGNS, own).unmeasured.every(mayBeMissing) ? own : SHIPPED["one-rack"];
   const isOwn = ({ design, experiment }: Batch): boolean =>
     seedsOf(own, { design, experiment }).length > 0 || findExhausted(own, { design, experiment }) !== undefined;
-  return { ...own, batches: [...shipped.batches.filter((batch) => !isOwn(batch)), ...own.batches] };
+  const lacking = MAIN_DESIGNS.filter((design) => !hasServicesFor(own.system, design)).map(({ id }) => id);
+  const added = shipped.batches.filter((batch) => !isOwn(batch) && !lacking.includes(batch.design));
+  return { ...own, batches: [...added, ...own.batches] };
 }
 
-/** Older files lack these main designs. The measurements of a system without an object store lack some too. */
-function mayBeMissing(design: Topology): boolean {
-  return usesObjectStore(design) || design.id === "wal-stream:async:supervised";
+/** Older files lack the designs that need a service, and one that was added later. */
+function mayBeMissing({ id, services = [] }: Topology): boolean {
+  return services.length > 0 || id === "wal-stream:async:supervised";
 }
 
 /** Returns the measurements by which a report compares designs. */

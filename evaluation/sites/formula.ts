@@ -1,6 +1,7 @@
 /** Calculates, without a run, the latency at each site and what remains after the loss of sites. */
 
 import { SECOND, type Duration } from "../../host/time.ts";
+import { countQuorum, type Protocol } from "../../topologies/definition/protocol.ts";
 import type { System } from "../system.ts";
 import { isVoter, leaderSitesOf, roundTripBetween, sitesOf, tripsFromLeader, type Member } from "./sites.ts";
 
@@ -8,8 +9,8 @@ import { isVoter, leaderSitesOf, roundTripBetween, sitesOf, tripsFromLeader, typ
 export interface Arrangement {
   /** The members, in the roles that the design gives them. A design without witnesses may use one as a voter. */
   readonly members: readonly Member[];
-  /** Whom a write waits for besides the leader. Witnesses count only towards a majority, and standbys never count. */
-  readonly waitsFor: "none" | "one" | "majority" | "all";
+  /** Witnesses count only towards a majority, and standbys never count. */
+  readonly writeQuorum: Protocol["writeQuorum"];
   /** Who answers a read: the leader alone, the leader after it has heard from a majority, or the nearest copy. */
   readonly reads: "leader" | "majority" | "nearest";
   /** The time to store a write durably, if it is not the median sync of the machines' own disks. */
@@ -62,16 +63,16 @@ export function estimateSites(
   arrangement: Arrangement,
   lost: readonly (string | Member)[] = [],
 ): Estimate {
-  const { members, waitsFor } = arrangement;
+  const { members, writeQuorum } = arrangement;
   const isLost = (member: Member): boolean => lost.includes(member) || lost.includes(member.site);
   const remaining = members.filter((member) => !isLost(member));
   const [first, leader] = [findLeader(system, members), findLeader(system, remaining)?.site];
   const losesLeader = first !== undefined && isLost(first);
-  const acknowledging = countAcknowledging(waitsFor, members);
+  const acknowledging = countAcknowledging(writeQuorum, members);
   // At worst, the witnesses and the members at the lost sites were the first to acknowledge a write.
-  const withoutCopy = listAsked(waitsFor, members).filter((each) => !isVoter(each) || isLost(each));
-  const canAcknowledge = listAsked(waitsFor, remaining).length >= acknowledging;
-  const needed = canAcknowledge ? acknowledging : countAcknowledging(waitsFor, remaining);
+  const withoutCopy = listAsked(writeQuorum, members).filter((each) => !isVoter(each) || isLost(each));
+  const canAcknowledge = listAsked(writeQuorum, remaining).length >= acknowledging;
+  const needed = canAcknowledge ? acknowledging : countAcknowledging(writeQuorum, remaining);
   return {
     hasQuorum: 2 * remaining.filter(votes).length > members.filter(votes).length,
     canAcknowledge,
@@ -93,25 +94,24 @@ function findLeader(system: System, members: readonly Member[]): Member | undefi
 }
 
 /** Returns the members whose acknowledgement counts, including the leader. */
-function listAsked(waitsFor: Arrangement["waitsFor"], members: readonly Member[]): Member[] {
-  return members.filter(waitsFor === "majority" ? votes : isVoter);
+function listAsked(writeQuorum: Arrangement["writeQuorum"], members: readonly Member[]): Member[] {
+  return members.filter(writeQuorum === "majority" ? votes : isVoter);
 }
 
 /** Returns how many members must have a write, including the leader. */
-function countAcknowledging(waitsFor: Arrangement["waitsFor"], members: readonly Member[]): number {
-  const { length } = listAsked(waitsFor, members);
-  return { none: 1, one: Math.min(2, length), majority: Math.floor(length / 2) + 1, all: length }[waitsFor];
+function countAcknowledging(writeQuorum: Arrangement["writeQuorum"], members: readonly Member[]): number {
+  return countQuorum(writeQuorum, listAsked(writeQuorum, members).length);
 }
 
 /** A write takes the trip to the leader, the leader's trip to the last member that it needs, and a sync. */
 function estimateService(system: System, arrangement: Arrangement, leader: string, acknowledging: number): Service {
-  const { members, waitsFor, reads, sync = system.disk.sync.p50 } = arrangement;
+  const { members, writeQuorum, reads, sync = system.disk.sync.p50 } = arrangement;
   const { costs, load, disk } = system;
   const sites = sitesOf(system);
-  const trip = tripsFromLeader(sites, leader, listAsked(waitsFor, members))[acknowledging - 2];
+  const trip = tripsFromLeader(sites, leader, listAsked(writeQuorum, members))[acknowledging - 2];
   const exchange = trip ?? 0;
   // A primary streams only what it has synced, whereas the leader of a majority syncs while its followers do.
-  const syncs = trip === undefined || waitsFor === "majority" ? 1 : 2;
+  const syncs = trip === undefined || writeQuorum === "majority" ? 1 : 2;
   // Messages cost processor time too, but that delays no request while a core is free.
   const handling = costs.request + costs.engine;
   const readsInRound = (load.reads * load.rate * exchange) / SECOND;

@@ -128,10 +128,10 @@ function NeedCell({
     );
   }
   const value = achievedText(judgement, language);
-  const estimated = "figure" in judgement ? (judgement.isMedian ? "median" : judgement.estimated) : "counted";
-  const origin = judgement.need !== "consistency" && estimated !== undefined && (
+  const source = "figure" in judgement ? (judgement.isMedian ? "median" : judgement.figure.source) : "counted";
+  const origin = judgement.need !== "consistency" && source !== "simulation" && (
     <small>
-      {page.say(`cell-${estimated}`, {
+      {page.say(`cell-${source}`, {
         rate: candidate.measuredLoad?.rate ?? 0,
         reads: candidate.measuredLoad?.reads ?? 0,
       })}

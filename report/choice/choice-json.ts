@@ -38,7 +38,8 @@ function describeCandidate({ topology, system, readsFrom, judgements }: Candidat
 function describeJudgement(judgement: NeedJudgement): object {
   const { need, is, failure } = judgement;
   if (!("figure" in judgement)) return { need, is };
-  const { figure, limit, sites, estimated } = judgement;
-  const { value, unit } = figure;
-  return { need, is, value, unit, ...(limit < Infinity && { limit }), failure, sites, estimated };
+  const { figure, limit, sites } = judgement;
+  const { value, unit, source } = figure;
+  const estimated = source === "simulation" ? undefined : source;
+  return { need, is, value, unit, ...(limit < Infinity && { limit }), failure, sites, source, estimated };
 }

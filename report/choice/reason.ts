@@ -46,7 +46,8 @@ export function reasonText(judgement: NeedJudgement | Obstacle, language: Langua
     return say(language, "choice-miss-storage", { value: formatDecimalBytes(bytes), limit: formatDecimalBytes(limit) });
   }
   const reason = limitText(judgement, language);
-  if (judgement.estimated !== undefined) return say(language, `choice-estimated-${judgement.estimated}`, { reason });
+  const { source } = judgement.figure;
+  if (source !== "simulation") return say(language, `choice-estimated-${source}`, { reason });
   const { variation, varied, dependsOn } = judgement.robustness ?? {};
   if (dependsOn === "seeds") return say(language, "choice-by-seeds", { reason });
   if (dependsOn === "untested") return say(language, "choice-costs-untested", { reason });

@@ -6,6 +6,7 @@ import { doubtsOf, judgementOf, type Candidate } from "../../evaluation/choice/j
 import type { FittingSystem } from "../../evaluation/choice/larger-standard-system.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";
+import { samplesOf } from "../../evaluation/figures/figures.ts";
 import { STANDARD_SYSTEMS } from "../../evaluation/standard-systems.ts";
 import { familyOf } from "../../topologies/families.ts";
 import { roundValue } from "../../messages/format-figure.ts";
@@ -61,7 +62,8 @@ function rateOf(candidate: Candidate): number {
  * could mislead, because all seeds may be far from it.
  */
 function rateRatioText(other: Candidate, chosen: Candidate): string {
-  const ratios = judgementOf(other, "rate")?.figure.seeds.map(({ value }) => value / rateOf(chosen)) ?? [];
+  const rate = judgementOf(other, "rate")?.figure;
+  const ratios = rate === undefined ? [] : samplesOf(rate).map((value) => value / rateOf(chosen));
   return [...new Set([Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(1)))].join("–");
 }
 
@@ -146,8 +148,6 @@ export function remedyText(proposed: Remedy, language: Language, nameOf = (id: s
  */
 export function seedsBehind({ fitting: [first], others }: Choice): number {
   const seedsOf = ({ judgements }: Candidate): number =>
-    Math.max(
-      ...judgements.map((each) => ("figure" in each && each.estimated !== "formula" ? each.figure.seeds.length : 0)),
-    );
+    Math.max(...judgements.map((each) => ("figure" in each ? each.figure.seeds.length : 0)));
   return Math.max(0, ...(first === undefined ? others : [first]).map(seedsOf));
 }

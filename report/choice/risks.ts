@@ -5,17 +5,16 @@ import { doubtOf, type Choice, type Doubt } from "../../evaluation/choice/choose
 import { boundsAgeByClock } from "../../evaluation/choice/guarantees.ts";
 import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judgements.ts";
 import { parseVariation } from "../../evaluation/costs.ts";
-import { copiesOf, isSharded, lossBoundOf, machinesOf } from "../../evaluation/deployment.ts";
+import { copiesOf, isSharded, lossBoundOf, machinesOf, storageOf } from "../../evaluation/deployment.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
-import { restoreBandwidthOf, restoreTimeOf } from "../../evaluation/object-store.ts";
+import { restoreTimeOf, storageServiceOf } from "../../evaluation/storage.ts";
 import { consistencyOf, DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
 import { MINUTE } from "../../host/time.ts";
 import { formatDecimalBytes, roundFigure, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { isOwnOrVariant } from "../../topologies/definition/family.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { settingText } from "../designs/figure-text.ts";
 import { listOf } from "./list-of.ts";
 import { flawText, reasonText } from "./reason.ts";
@@ -143,7 +142,7 @@ function caveatsOf(first: Candidate, { unstated }: Choice, language: Language): 
     ...(copiesOf(first.topology, system) === 2 && guarantees.failover === "person"
       ? [say(language, "choice-alone")]
       : []),
-    ...objectStoreTexts(first, language),
+    ...serviceTexts(first, language),
     ...(system.machines.zones === 1 && system.machines.count > 1
       ? [say(language, system.sites ? "choice-one-site" : "choice-one-zone")]
       : []),
@@ -156,25 +155,24 @@ function untestedCostTexts({ judgements }: Candidate, language: Language): strin
   return needs.length === 0 ? [] : [say(language, "choice-untested", { needs: listOf(needs, language) })];
 }
 
-/** Says what a design on an object store relies on. */
-function objectStoreTexts({ topology, guarantees }: Candidate, language: Language): string[] {
-  if (!usesObjectStore(topology)) return [];
-  return [
-    say(language, "choice-needs-store"),
-    ...(guarantees.durability === "keeps-writes" ? [] : [say(language, "choice-store-reachable")]),
-  ];
+/** Says what a design relies on if a service keeps its data. */
+function serviceTexts({ topology, system }: Candidate, language: Language): string[] {
+  const { keeper, isAwaited } = storageOf(topology, system);
+  if (keeper !== "service") return [];
+  return [say(language, "choice-needs-store"), ...(isAwaited ? [] : [say(language, "choice-store-reachable")])];
 }
 
-/** Says how long it takes to rebuild a lost replica, or to restore the only node of a design from the object store. */
+/** Says how long it takes to rebuild a lost replica, or to restore the only node of a design from its service. */
 export function describeRebuild(
   { topology, system }: Candidate,
   language: Language,
 ): { readonly text: string; readonly isLong: boolean } | undefined {
-  if (usesObjectStore(topology) && machinesOf(topology, system) === 1) {
+  const service = storageServiceOf(topology, system);
+  if (service !== undefined && machinesOf(topology, system) === 1) {
     const time = restoreTimeOf(topology, system);
     const text = say(language, "choice-restore", {
       bytes: formatDecimalBytes(system.load.keys * system.load.bytes),
-      bandwidth: formatDecimalBytes(restoreBandwidthOf(topology, system)),
+      bandwidth: formatDecimalBytes(service.restoreBandwidth),
       time: roundValue(time, "ns", language),
     });
     return { text, isLong: time >= LONG_REBUILD };

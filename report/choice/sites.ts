@@ -4,7 +4,7 @@ import type { SiteAdvice, SiteRemedy } from "../../evaluation/choice/sites/advis
 import { copiesWitnesses } from "../../evaluation/choice/sites/arrangement.ts";
 import { slowestOf } from "../../evaluation/choice/sites/latency.ts";
 import { newSiteDistanceOf, type SiteChange } from "../../evaluation/choice/sites/site-changes.ts";
-import type { LossFigures, SiteFigures, Source } from "../../evaluation/choice/sites/site-figures.ts";
+import type { LossFigures, SiteFigures, SiteSource } from "../../evaluation/choice/sites/site-figures.ts";
 import type { Candidate } from "../../evaluation/choice/judgements.ts";
 import { nodesOf } from "../../evaluation/deployment.ts";
 import { machinesAt } from "../../evaluation/sites/sites.ts";
@@ -68,13 +68,12 @@ export function sitesText(advice: SiteAdvice, language: Language, nameOf: NameOf
   };
 }
 
-function summarizeSources({ shown, bySite = NO_FIGURES }: SiteAdvice): Source | "both" {
-  const ofNeeds = shown?.judgements.flatMap((each): Source[] =>
-    "figure" in each ? [each.estimated === "formula" ? "formula" : "simulation"] : [],
-  );
-  const sources = [...(ofNeeds ?? []), ...[...bySite.clients, ...bySite.losses].map(({ source }) => source)];
-  if (!sources.includes("simulation")) return "formula";
-  return sources.includes("formula") ? "both" : "simulation";
+/** Returns where the figures of the shown design come from. */
+export function summarizeSources({ shown, bySite = NO_FIGURES }: SiteAdvice): SiteSource | "both" {
+  const figures = shown?.judgements.flatMap((each) => ("figure" in each ? [each.figure] : [])) ?? [];
+  const simulated = [...figures, ...bySite.clients, ...bySite.losses].map(({ source }) => source === "simulation");
+  if (!simulated.includes(true)) return "formula";
+  return simulated.includes(false) ? "both" : "simulation";
 }
 
 function describeLeader({ leaders, bySite }: SiteAdvice, language: Language): string[] {

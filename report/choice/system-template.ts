@@ -54,13 +54,9 @@ function nameIn(path: string): string {
   return keyOf(path.slice(path.lastIndexOf(".") + 1));
 }
 
-/**
- * Returns the text of a short system file, with a line for each site and for each group of fields.
- *
- * @param others fields that a {@link System} does not have, such as `objectStore: false`
- */
-export function systemFileOf(system: System, others: Readonly<Record<string, unknown>> = {}): string {
-  const { sites, ...groups } = { ...describeSystem(system), ...others };
+/** Returns the text of a short system file, with a line for each site and for each group of fields. */
+export function systemFileOf(system: System): string {
+  const { sites, ...groups } = describeSystem(system);
   const linesOf = (group: object, indent: string): string[] => fieldsOf(group).map((field) => `${indent}${field},`);
   const placed = isGroup(sites) ? ["  sites: {", ...linesOf(sites, "    "), "  },"] : [];
   return `${["{", ...placed, ...linesOf(groups, "  "), "}"].join("\n")}\n`;

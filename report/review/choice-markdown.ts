@@ -4,12 +4,21 @@ import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy } from "../../evaluation/choice/judgements.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import type { SiteAdvice } from "../../evaluation/choice/sites/advise.ts";
-import { namesWithin, SYSTEM_FIELDS, valueOfField, valueText } from "../../evaluation/choice/system-fields.ts";
+import {
+  namesWithin,
+  SYSTEM_FIELDS,
+  valueOfField,
+  valueText,
+  describeLacks,
+} from "../../evaluation/choice/system-fields.ts";
 import type { Field } from "../../evaluation/choice/system-fields.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
+import { hasServicesFor } from "../../evaluation/system.ts";
 import { escapeMarkdown, fenceText, markdownList, markdownTable } from "../../messages/markdown.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { ANSWER_PARTS, answerText } from "../choice/answer.ts";
+import { listOf } from "../choice/list-of.ts";
 import { designsToChooseFrom, ownDesignsIn } from "../choice/own-designs.ts";
 import { conditionalPicks, findDefaultPick, isRefuted, pickText, type ConditionalPick } from "../choice/picks.ts";
 import { factsOf, nameWithCopies, reasonText } from "../choice/reason.ts";
@@ -143,7 +152,9 @@ export function assumptionsMarkdown(
 ): string[] {
   const { system } = measurements;
   const isDefault = (field: Field): boolean => defaults?.some(({ path }) => path === field.path) !== false;
+  const lacking = describeLacks(system.lacks);
   const rows = namesWithin("").flatMap((group) => {
+    if (group in lacking) return [[group, "false", ...(defaults === undefined ? [] : [""])]];
     const fields = SYSTEM_FIELDS.filter(({ path }) => path.split(".")[0] === group);
     const write = (some: readonly Field[]): string =>
       some
@@ -155,8 +166,11 @@ export function assumptionsMarkdown(
     return [[group, ...stated, write(fields.filter(isDefault))]];
   });
   const heads = defaults === undefined ? (["review-values"] as const) : (["review-stated", "review-defaults"] as const);
+  const designs = MAIN_DESIGNS.filter((design) => !hasServicesFor(system, design)).map(({ id }) => id);
+  const leftOut =
+    designs.length === 0 ? [] : [say(language, "review-left-out", { designs: listOf(designs, language) })];
   return [
-    markdownList([systemText(system, language), ...methodOf(measurements, language)]),
+    markdownList([systemText(system, language), ...leftOut, ...methodOf(measurements, language)]),
     markdownTable([say(language, "review-fields"), ...heads.map((id) => say(language, id))], rows),
     ...(system.sites ? [fenceText(systemFileOf(system).trimEnd())] : []),
   ];

@@ -63,7 +63,14 @@ export async function describeSites({ check, checkAccess, faultline, say, open, 
   await page.waitForSelector("progress", { state: "detached" });
   check("an edit ends the simulation", await button("site-form-confirm").isEnabled());
   await button("site-form-confirm").click();
-  await page.waitForSelector('.sites-source[data-severity="none"]');
+  await page.waitForSelector("progress");
+  await page.waitForSelector("progress", { state: "detached" });
+  const badge = await page.locator(".sites-source").textContent();
+  check(
+    "an answer whose throughput is still estimated is only partly simulated",
+    badge === say("site-form-source-both"),
+    badge,
+  );
   const simulated = await readRows(page);
   const losses = simulated.slice(-3);
   check(

@@ -1,8 +1,8 @@
 // @module-tag long
 import { describe, expect, test } from "vitest";
 import { readSystem } from "../../evaluation/choice/read-system.ts";
-import { arrangementOf, storageOf } from "../../evaluation/choice/sites/arrangement.ts";
-import { isSharded } from "../../evaluation/deployment.ts";
+import { arrangementOf } from "../../evaluation/choice/sites/arrangement.ts";
+import { isSharded, storageOf } from "../../evaluation/deployment.ts";
 import { seedsOf } from "../../evaluation/saved/measurements.ts";
 import { SHIPPED } from "../../evaluation/saved/shipped.ts";
 import { estimateSites } from "../../evaluation/sites/formula.ts";
@@ -42,9 +42,7 @@ describe.each([
     load: { rate, keys: 500 },
   });
   // The formula knows no queues, so it describes a write that waits for shared storage only at the usual rate.
-  const designs = MAIN_DESIGNS.filter(
-    (topology) => storageOf(topology, system) === "own-disks" || topology.id === "object-store:backup",
-  );
+  const designs = MAIN_DESIGNS.filter((topology) => !storageOf(topology, system).isAwaited);
 
   test.for(designs)("the median write of $id is within a tenth of the formula's", async (topology) => {
     expectNearFormula(Number((await runExperiment("load", topology, system))["writeP50"]), topology, system);

@@ -4,7 +4,7 @@ import { readSystem, unstatedNeeds } from "../../evaluation/choice/read-system.t
 import { EXPERIMENTS } from "../../evaluation/experiments.ts";
 import { monthlyCost } from "../../evaluation/figures/cost.ts";
 import { rebuildOf } from "../../evaluation/figures/rebuild.ts";
-import { restoreTimeOf } from "../../evaluation/object-store.ts";
+import { restoreTimeOf } from "../../evaluation/storage.ts";
 import { noMeasurements, parseMeasurements } from "../../evaluation/saved/measurements.ts";
 import { outlinedDesign, outlineOf } from "../../evaluation/saved/outline.ts";
 import { SHIPPED, withShipped } from "../../evaluation/saved/shipped.ts";
@@ -37,7 +37,7 @@ describe("the object store of a system file", () => {
   });
 
   test("can be absent, but no other group can", () => {
-    expect(readSystem({ objectStore: false })).toMatchObject({ lacksObjectStore: true, mistakes: [] });
+    expect(readSystem({ objectStore: false })).toMatchObject({ system: { lacks: ["object-store"] }, mistakes: [] });
     expect(readSystem({ disk: false }).mistakes).toHaveLength(1);
   });
 

@@ -90,6 +90,36 @@ test.each([
     `const { place, ...rest } = ${VALID}; export default { ...rest, plase: place };`,
     pattern`'plase'.*${suggesting("place")}`,
   ],
+  [
+    "a protocol that is a word",
+    "word.mjs",
+    'export default { serve() {}, protocol: "raft" };',
+    saying("topology-protocol"),
+  ],
+  [
+    "a mistyped field of its protocol",
+    "quorum.mjs",
+    'export default { serve() {}, protocol: { quorum: "all" } };',
+    saying("topology-protocol-field", { field: "quorum" }),
+  ],
+  [
+    "a mistyped value in its protocol",
+    "most.mjs",
+    'export default { serve() {}, protocol: () => ({ writeQuorum: "most" }) };',
+    saying("report-field", { place: "protocol.writeQuorum" }),
+  ],
+  [
+    "a protocol that throws",
+    "protocol-throws.mjs",
+    "export default { serve() {}, protocol: (config) => config.no.field };",
+    saying("topology-protocol-threw"),
+  ],
+  [
+    "a storage without its service",
+    "backup.mjs",
+    'export default { serve() {}, protocol: { storage: "backup" } };',
+    saying("topology-protocol-service", { service: "object-store" }),
+  ],
   ["no program for its nodes", "idle.mjs", "export default { promises: [] };", saying("topology-no-node")],
   [
     "mistyped promises, which the default would replace",

@@ -1,5 +1,6 @@
 /** The parts that nodes have in a cluster across sites: full members, standbys, witnesses and preferred leaders. */
 import { nodeNames } from "../replication/local-disks.ts";
+import { protocolOf } from "./protocol.ts";
 import { resolveSettings, SettingError, type DeclaredSettings } from "./settings.ts";
 import type { ClusterConfig, Topology } from "./topology.ts";
 
@@ -44,6 +45,26 @@ export function leadersOf(config: ClusterConfig): string[][] {
 export function mostPreferred(config: ClusterConfig, nodes: readonly string[]): readonly string[] {
   const best = leadersOf(config).find((group) => nodes.some((node) => group.includes(node)));
   return best === undefined ? nodes : nodes.filter((node) => best.includes(node));
+}
+
+/** What a design makes of the machines that a system offers besides its full members. */
+export interface MemberUse {
+  /** "copy": the machine is a full member, with all data. "unused": the design has no node there. */
+  readonly witnesses: "witness" | "copy" | "unused";
+  readonly standbys: "standby" | "unused";
+  /** Whether the design honours the setting `leaders`. */
+  readonly prefersLeaders: boolean;
+}
+
+/** Only the settings that a design declares may be set for it. A witness that is a copy counts as a full member. */
+export function memberUseOf(topology: Topology): MemberUse {
+  const { failover, memberSettings } = protocolOf(topology);
+  const honours = (name: keyof typeof MEMBER_SETTINGS): boolean => memberSettings && name in (topology.settings ?? {});
+  return {
+    witnesses: honours("witnesses") ? "witness" : failover === "majority" ? "copy" : "unused",
+    standbys: honours("standbys") ? "standby" : "unused",
+    prefersLeaders: honours("leaders"),
+  };
 }
 
 /** Returns the settings of a mode for another one that builds on it, but has only full members. */

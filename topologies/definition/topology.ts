@@ -8,6 +8,7 @@ import type { CompiledProgram, ProgramControl } from "./compiled-program.ts";
 import type { FaultModel } from "./fault-model.ts";
 import type { ClientOperation } from "../operations/operation.ts";
 import type { ModePromise } from "./promises.ts";
+import type { Protocol } from "./protocol.ts";
 import type { DeclaredSettings } from "./settings.ts";
 import type { StepInvariant } from "./step-invariant.ts";
 import type { Workload } from "./workload.ts";
@@ -178,6 +179,11 @@ export interface Topology {
    */
   readonly ordersAllWrites?: boolean;
   readonly faultModel: FaultModel;
+  /**
+   * How the design replicates, reads and fails over, for the advice of `compare --system`. A function can follow the
+   * settings. By default, a design is assumed to do the least that its promises require.
+   */
+  readonly protocol?: Partial<Protocol> | ((config: ClusterConfig) => Partial<Protocol>);
   /**
    * The design's settings, with their usual values and their extremes. About half of the runs of a scenario with
    * `drawsSettings` get several extremes. `resolveSettings` returns the values of a run. Default none.

@@ -14,6 +14,7 @@ import { onLocalDisks, toleratesLostDisks } from "../replication/local-disks.ts"
 import { holding } from "../definition/roles.ts";
 import { RoutedClient } from "../clients/routed-client.ts";
 import type { Placement } from "../definition/placement.ts";
+import { UNREPLICATED } from "../definition/protocol.ts";
 import type { RoleRule, Topology } from "../definition/topology.ts";
 import { BackupNode } from "./backup-node.ts";
 import { BACKUP_NODE, onCall, restoreAction, surveyBackup } from "./operator.ts";
@@ -51,6 +52,7 @@ export function backupMode(id: string, parts: ObjectStoreParts): Topology {
       ...PROMISES,
     ],
     faultModel: withLeases(toleratesLostDisks("any"), false),
+    protocol: { ...UNREPLICATED, storage: "backup", failover: "operator" },
     settings: BACKUP_SETTINGS,
     opensEngine: true,
     services: ["object-store"],
@@ -86,6 +88,7 @@ export function writerMode(id: string, parts: ObjectStoreParts): Topology {
       ...PROMISES,
     ],
     faultModel: withLeases(toleratesLostDisks("any"), true),
+    protocol: { ...UNREPLICATED, storage: "object-store", reads: "lease", failover: "storage", detector: "lease" },
     settings: WRITER_SETTINGS,
     opensEngine: true,
     services: ["object-store"],

@@ -14,6 +14,7 @@ import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replic
 import { MEMBER_SETTINGS } from "../definition/members.ts";
 import { holding } from "../definition/roles.ts";
 import { SERVICE, type ModePromise } from "../definition/promises.ts";
+import { UNREPLICATED, type Protocol } from "../definition/protocol.ts";
 import type { ClusterConfig, ReplicaReport, Topology } from "../definition/topology.ts";
 import { complexityOf } from "./checks/complexity.ts";
 import { RaftCaller } from "./group/control-protocol.ts";
@@ -25,7 +26,7 @@ import { RaftNode } from "./node.ts";
 import { raftActions } from "./operator.ts";
 import { defaultRaftParts, type RaftParts } from "./group/parts.ts";
 import { RaftClient } from "./raft-client.ts";
-import { idleRate, RAFT_SETTINGS, raftSettingsOf, type ModeSettings } from "./group/settings.ts";
+import { idleRate, RAFT_SETTINGS, raftSettingsOf, type ModeSettings, type RaftSettings } from "./group/settings.ts";
 
 /** Long enough to read all data of a node. */
 const SURVEY_TIMEOUT = 5 * SECOND;
@@ -70,6 +71,25 @@ const CAREFUL: readonly ModePromise[] = [
   ...LIVENESS,
 ];
 
+const READS: Readonly<Record<RaftSettings["reads"], Pick<Protocol, "reads" | "replicaReads">>> = {
+  "read-index": { reads: "majority", replicaReads: "leader" },
+  stale: { reads: "majority", replicaReads: "local" },
+  lease: { reads: "lease", replicaReads: "leader" },
+  leader: { reads: "leader", replicaReads: "leader" },
+  local: { reads: "any", replicaReads: "local" },
+};
+
+export function raftProtocolOf({ reads, answerAfterPropose }: RaftSettings): Protocol {
+  return {
+    ...UNREPLICATED,
+    ...READS[reads],
+    writeQuorum: answerAfterPropose ? "one" : "majority",
+    failover: "majority",
+    detector: "election",
+    memberSettings: true,
+  };
+}
+
 /** Creates a Raft topology: nodes with local disks agree on a log, and each applies it. */
 export function raft({ id, summary, settings, promises, parts = defaultRaftParts }: Mode): Topology {
   return {
@@ -78,6 +98,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
     promises,
     faultModel: withLeases(FAULT_MODEL, settings.reads === "lease"),
     settings: { ...RAFT_SETTINGS, standbys: MEMBER_SETTINGS.standbys, leaders: MEMBER_SETTINGS.leaders, ...settings },
+    protocol: (config) => raftProtocolOf(raftSettingsOf(config, settings)),
     opensEngine: true,
     roles: [
       // Plans written for any topology call the node that accepts writes the primary.

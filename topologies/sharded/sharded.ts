@@ -16,6 +16,7 @@ import { raftInvariants } from "../raft/checks/invariants.ts";
 import { idleRate, RAFT_SETTINGS } from "../raft/group/settings.ts";
 import { SERVICE, type ModePromise } from "../definition/promises.ts";
 import type { NodeState, Topology } from "../definition/topology.ts";
+import { raftProtocolOf } from "../raft/raft.ts";
 import { balancerHelps } from "./checks/balance-invariant.ts";
 import { shardedComplexity } from "./checks/complexity.ts";
 import { inEachGroup } from "./checks/group-views.ts";
@@ -95,6 +96,12 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     // the hosts as well.
     faultModel: withLeases(toleratesLostDisks("minority", "bit-rot"), mode.reads === "lease"),
     settings: { ...RAFT_SETTINGS, ...SHARDED_SETTINGS, leaders: MEMBER_SETTINGS.leaders, ...mode },
+    protocol: (config) => {
+      const { raft, placement, fixedPrimary } = shardedSettingsOf(config, mode);
+      // The groups still elect new leaders, but clients with a fixed primary never ask them.
+      const failover = fixedPrimary ? "none" : "majority";
+      return { ...raftProtocolOf(raft), failover, sharding: placement === "ranges" ? "ranges" : "hash" };
+    },
     opensEngine: true,
     roles: [
       // In plans made for other designs, "primary" means the node that accepts changes.

@@ -43,6 +43,7 @@ import { promoteAction, watchOverPrimary } from "./promotion.ts";
 import { DEFAULT_SETTINGS } from "./settings.ts";
 import { formatSwitches, type Switches } from "./switches.ts";
 import { modeOf } from "../definition/family.ts";
+import { UNREPLICATED } from "../definition/protocol.ts";
 
 const DESIGN = "shared-disk";
 const DISK = "disk";
@@ -136,6 +137,7 @@ export function sharedDisk(
     promises: careful ? CAREFUL_PROMISES : AS_WRITTEN_PROMISES,
     faultModel: withLeases(posix ? POSIX_FAULTS : careful ? CAREFUL_FAULTS : AS_WRITTEN_FAULTS, isTimed),
     settings: DEFAULT_SETTINGS,
+    protocol: { ...UNREPLICATED, storage: "shared-disk", failover: switches.promotion ? "operator" : "none" },
     opensEngine: true,
     roles: [
       {

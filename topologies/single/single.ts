@@ -7,6 +7,7 @@ import { ReadWriteNode } from "../serving/read-write-node.ts";
 import { positionsNeverRegress } from "../checks/position-invariant.ts";
 import { holding } from "../definition/roles.ts";
 import { SERVICE } from "../definition/promises.ts";
+import { UNREPLICATED } from "../definition/protocol.ts";
 import type { ClusterConfig, Topology } from "../definition/topology.ts";
 
 const NODE = "primary";
@@ -30,6 +31,7 @@ export const single: Topology = {
     { property: "messages-understood" },
   ],
   faultModel: tolerates(...COMMON_AND_FOREIGN, "suspend"),
+  protocol: UNREPLICATED,
   opensEngine: true,
   roles: [
     {

@@ -4,6 +4,7 @@ import { OperationError, type Answer, type ClusterClient, type ReadTarget } from
 import { isIdempotentInUpgrade } from "../serving/idempotent-requests.ts";
 import { withoutMemberSettings } from "../definition/members.ts";
 import { COMMON_AND_FOREIGN, tolerates } from "../definition/fault-model.ts";
+import { protocolOf } from "../definition/protocol.ts";
 import type { ClientOperation } from "../operations/operation.ts";
 import { RaftClient } from "../raft/raft-client.ts";
 import { raftReadIndex } from "../raft/raft.ts";
@@ -132,6 +133,7 @@ export const raftToSharded: Topology = {
   // A node that loses its disk gets a new identity in each of its two programs, at different times.
   faultModel: tolerates(...COMMON_AND_FOREIGN, "suspend"),
   settings: withoutMemberSettings(shardedReadIndex.settings),
+  protocol: (config) => protocolOf(raftReadIndex, config),
   opensEngine: true,
   roles: shardedReadIndex.roles,
   tracesChanges: true,

@@ -8,6 +8,7 @@ import { askNode } from "../replication/control-messages.ts";
 import { nodeNames } from "../replication/local-disks.ts";
 import { DATABASE_DIRECTORY } from "../serving/read-write-node.ts";
 import { withoutMemberSettings } from "../definition/members.ts";
+import { UNREPLICATED } from "../definition/protocol.ts";
 import type { ClusterConfig, NamesIn, NodeState, ReplicaReport, Topology } from "../definition/topology.ts";
 import { StreamCaller } from "../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../wal-stream/checks/leftovers.ts";
@@ -86,6 +87,7 @@ export const singleToWalStream: Topology = {
   promises: walStreamSemi.promises.filter(({ property }) => property !== "serves-when-calm"),
   // Before there are replicas, a lost disk takes all data with it.
   faultModel: tolerates(...COMMON_AND_FOREIGN, "suspend"),
+  protocol: UNREPLICATED,
   invariants: [...walStreamSemi.invariants, adoptionKeepsWrites],
   nameMessage: (message) => nameGrowthRequest(message) ?? walStreamSemi.nameMessage?.(message),
   isIdempotent: (request, _reply, port) => port === GROWTH_PORT || isIdempotentInStreaming(request),

@@ -6,6 +6,7 @@ import { isIdempotentInUpgrade } from "../serving/idempotent-requests.ts";
 import { limitedRight } from "../checks/limited-right.ts";
 import { withoutMemberSettings } from "../definition/members.ts";
 import { withLeases } from "../definition/fault-model.ts";
+import { protocolOf } from "../definition/protocol.ts";
 import { LAST_EPOCH, positionOf } from "../operations/position.ts";
 import { RaftCaller } from "../raft/group/control-protocol.ts";
 import { raftInvariants } from "../raft/checks/invariants.ts";
@@ -100,6 +101,7 @@ export function walStreamToRaft({ id, summary, sync, begins, parts = defaultUpgr
     ordersAllWrites: true,
     faultModel: FAULT_MODEL,
     settings: withoutMemberSettings({ ...raftReadIndex.settings, ...begins.settings }),
+    protocol: (config) => protocolOf(begins, config),
     opensEngine: true,
     roles: [
       { role: "primary", holders: leading, whenVacant: "nobody" },

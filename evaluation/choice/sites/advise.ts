@@ -13,7 +13,6 @@ import { obstaclesOf } from "../obstacles.ts";
 import { looserNeeds, withChanges, type Remedy } from "../remedies.ts";
 import { fieldAt } from "../system-fields.ts";
 import { spreadsLeaders } from "./arrangement.ts";
-import { withoutEstimates } from "./estimated.ts";
 import { withEstimates } from "./estimates.ts";
 import { estimateLatencies } from "./latency.ts";
 import { listSiteChanges, withSiteChanges, type SiteChange } from "./site-changes.ts";
@@ -73,9 +72,8 @@ export function adviseSites(
 export function listConfirmingSeries({ shown, measurements }: SiteAdvice): Series[] {
   if (shown === undefined) return [];
   const wanted = [shown.readsFrom === "replica" ? "replicaLoad" : "load", "siteLoss"];
-  const simulated = withoutEstimates(measurements);
   return seriesOf(shown.topology, shown.system)
-    .filter((series) => wanted.includes(series.experiment) && seedsOf(simulated, series).length === 0)
+    .filter((series) => wanted.includes(series.experiment) && seedsOf(measurements, series).length === 0)
     .filter((series) => !isOverloaded(series, shown.topology, measurements));
 }
 

@@ -1,27 +1,26 @@
 /**
- * Estimates the values of experiments that have not been run on a system with sites. They have the form of
- * measurements, so that one judge serves both, and a run can replace any of them.
+ * Estimates the values of experiments that have not been run on a system with sites. They have the names of measured values,
+ * so that one judge serves both, and a run can replace any of them.
  */
 
 import type { Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { requestCostOf } from "../../costs.ts";
-import { isSharded, machinesOf, nodesOf, replicasOf } from "../../deployment.ts";
+import { isSharded, machinesOf, nodesOf, replicasOf, storageOf, copiesOf } from "../../deployment.ts";
 import type { SeedValues } from "../../experiment.ts";
 import { isFailure, type ExperimentId } from "../../experiments.ts";
 import { repairOf } from "../../failures.ts";
-import { restoreTimeOf } from "../../object-store.ts";
-import { findExhausted, seedsOf, type Batch, type Measurements } from "../../saved/measurements.ts";
-import { SHIPPED } from "../../saved/shipped.ts";
+import { findExhausted, seedsOf, type CalculatedSeries, type Measurements } from "../../saved/measurements.ts";
+import { SHIPPED, MORE_COPIES } from "../../saved/shipped.ts";
 import { leaderSitesOf, sitesOf } from "../../sites/sites.ts";
 import { MAIN_DESIGNS } from "../../standard-systems.ts";
+import { restoreTimeOf } from "../../storage.ts";
 import type { FailureKind, System } from "../../system.ts";
 import { seriesOf } from "../../wanted-runs.ts";
 import type { Reader } from "../guarantees.ts";
 import type { RateExperiment } from "../load-ratios.ts";
 import { estimateRateFactor } from "../share-of-reads.ts";
-import { arrangementOf, spreadsLeaders, storageOf } from "./arrangement.ts";
-import { FORMULA, withoutEstimates } from "./estimated.ts";
+import { arrangementOf, spreadsLeaders } from "./arrangement.ts";
 import { countWritesIn, estimateLostTime, estimateOutage, timeoutOf } from "./harm.ts";
 import { estimateLatencies, slowestOf } from "./latency.ts";
 import { aftermathOf } from "./losses.ts";
@@ -30,20 +29,19 @@ import { aftermathOf } from "./losses.ts";
 const OF_STORAGE: ReadonlySet<FailureKind> = new Set(["disk", "sharedDisk", "diskFull", "diskStall", "storageServer"]);
 
 /** Adds an estimate for each series that has no runs. Only the main designs have the saved figures that it needs. */
-export function withEstimates(designs: readonly Topology[], given: Measurements): Measurements {
-  const measurements = withoutEstimates(given);
-  const { system, batches } = measurements;
-  const estimatesFor = (topology: Topology): Batch[] =>
+export function withEstimates(designs: readonly Topology[], measurements: Measurements): Measurements {
+  const { system } = measurements;
+  const estimatesFor = (topology: Topology): CalculatedSeries[] =>
     seriesOf(topology, system)
       .filter((each) => seedsOf(measurements, each).length === 0 && findExhausted(measurements, each) === undefined)
-      .flatMap((series) => {
-        const values = Object.entries(estimateValues(topology, system, series.experiment));
-        const batch = { ...series, build: FORMULA, date: FORMULA, seeds: [1] };
-        const ofSeed = Object.fromEntries(values.map(([name, value]) => [name, [value]]));
-        return values.length === 0 ? [] : [{ ...batch, values: ofSeed }];
-      });
+      .map((series) => ({
+        ...series,
+        load: SHIPPED["three-zones"].system.load,
+        values: estimateValues(topology, system, series.experiment),
+      }))
+      .filter(({ values }) => Object.keys(values).length > 0);
   const known = designs.filter((topology) => MAIN_DESIGNS.includes(topology));
-  return { ...measurements, batches: [...batches, ...known.flatMap(estimatesFor)] };
+  return { ...measurements, calculated: known.flatMap(estimatesFor) };
 }
 
 function estimateValues(topology: Topology, system: System, experiment: ExperimentId): SeedValues {
@@ -55,7 +53,7 @@ function estimateValues(topology: Topology, system: System, experiment: Experime
   return experiment === "age" ? { p99: estimateAge(topology, system) } : {};
 }
 
-/** Distance hardly changes a throughput, so it is that of the saved runs, in proportion to the processors. */
+/** Distance hardly changes a throughput, so it is that of the saved runs, corrected for processors and copies. */
 function estimateRate(topology: Topology, system: System, experiment: RateExperiment): number {
   const saved = SHIPPED["three-zones"];
   const rate = meanOf(saved, topology, experiment, "rate") ?? 0;
@@ -71,12 +69,27 @@ function estimateRate(topology: Topology, system: System, experiment: RateExperi
     return (serving * each.machines.cores) / work;
   };
   const factor = estimateRateFactor(topology.id, experiment, saved, shares).value;
-  return Math.round((rate * factor * speedOf(system)) / speedOf(saved.system));
+  // Each further copy adds the same time to each write.
+  const furtherCopies = Math.max(0, copiesOf(topology, system) - saved.system.machines.copies);
+  const writes = (1 - system.load.reads) / (1 - saved.system.load.reads);
+  const slowdown = 1 / factor + furtherCopies * writes * estimateCostOfCopy(topology, experiment);
+  return Math.round((rate * speedOf(system)) / speedOf(saved.system) / slowdown);
+}
+
+/** Returns the share by which one further copy lengthens an operation, by the saved runs with the most copies. */
+function estimateCostOfCopy(topology: Topology, experiment: RateExperiment): number {
+  const few = SHIPPED["twelve-machines"];
+  const rateIn = (saved: Measurements): number | undefined => meanOf(saved, topology, experiment, "rate");
+  const many = MORE_COPIES.findLast(
+    (each) => each.system.load.reads === few.system.load.reads && rateIn(each) !== undefined,
+  );
+  if (many === undefined) return 0;
+  return (Number(rateIn(few)) / Number(rateIn(many)) - 1) / (many.system.machines.copies - few.system.machines.copies);
 }
 
 /**
  * Returns how many machines share the reads evenly. Clients read at their own site, so the site with the most clients
- * for each copy is the first to be overloaded. More than the two of the saved runs leave the primary as the limit.
+ * for each copy is the first to be overloaded. The saved runs had two replicas; with more, the primary is the limit.
  */
 function countReaders(topology: Topology, system: System): number {
   if (system.sites === undefined) return replicasOf(topology, system);
@@ -88,7 +101,7 @@ function countReaders(topology: Topology, system: System): number {
 function estimateLoad(topology: Topology, system: System, reader: Reader): SeedValues {
   const clients = estimateLatencies(topology, system, reader);
   const [write, read] = [slowestOf(clients, "write"), slowestOf(clients, "read")];
-  // The saved run supplies the traffic and the requests to the object store, which only the cost depends on.
+  // The saved run supplies the traffic and the requests to a storage service, which only the cost depends on.
   const [saved] = seedsOf(SHIPPED["three-zones"], { design: topology.id, experiment: "load" });
   return { ...saved?.values, writeP50: write.p50, writeP99: write.p99, readP50: read.p50, readP99: read.p99 };
 }
@@ -101,7 +114,7 @@ function estimateAge(topology: Topology, system: System): Duration {
 function estimateFailure(topology: Topology, system: System, kind: FailureKind): SeedValues {
   const arrangement = arrangementOf(topology, system);
   const [leader, replica] = arrangement.members;
-  const isOfSharedDisk = storageOf(topology, system) === "shared-disk" && OF_STORAGE.has(kind);
+  const isOfSharedDisk = storageOf(topology, system).keeper === "leader-site" && OF_STORAGE.has(kind);
   const struck = kind === "replica" ? replica : kind === "zone" || isOfSharedDisk ? leader?.site : leader;
   const aftermath = aftermathOf(topology, system, arrangement, struck === undefined ? [] : [struck]);
   const isDestroyed = kind === "disk" || kind === "sharedDisk";

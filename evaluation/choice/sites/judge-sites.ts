@@ -2,7 +2,7 @@
 
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import type { FigureId } from "../../figures/definitions.ts";
-import type { Figure } from "../../figures/figures.ts";
+import type { Figure, Source } from "../../figures/figures.ts";
 import { siteLossNeedsOf } from "../../sites/sites.ts";
 import type { System } from "../../system.ts";
 import { durabilityOf } from "../guarantees.ts";
@@ -25,23 +25,22 @@ export function judgeSiteLoss(topology: Topology, system: System, loss: LossFigu
     topology,
     { ...system, needs },
     {
-      writes: { ...figureWith("lost-writes", lost), unit: "count" },
-      time: figureWith("lost-time", lostTime),
+      writes: { ...figureWith("lost-writes", lost, source), unit: "count" },
+      time: figureWith("lost-time", lostTime, source),
       durability: mayLose ? durabilityOf(topology, []) : "keeps-writes",
       inOneZone: mayLose,
     },
   );
   const assumes = recovery === "person" || recovery === "repair" ? recovery : undefined;
   const limit = needs.writesBackWithin;
-  const figure: Figure = { ...figureWith("rto-zone", outage), assumes };
+  const figure: Figure = { ...figureWith("rto-zone", outage, source), assumes };
   const rto = { need: "writesBackWithin", is: outage <= limit ? "met" : "missed", figure, limit } as const;
-  const origin = source === "formula" ? ({ estimated: "formula" } as const) : {};
-  return [rpo, rto].map((each) => ({ ...each, ...origin, sites, proven: false }));
+  return [rpo, rto].map((each) => ({ ...each, sites, proven: false }));
 }
 
-function figureWith(id: FigureId, value: number): Figure {
+function figureWith(id: FigureId, value: number, source: Source): Figure {
   const none = { interval: undefined, runs: undefined, assumes: undefined, setting: undefined };
-  return { id, unit: "ns", better: "lower", value, seeds: [], builds: [], ...none };
+  return { id, unit: "ns", better: "lower", value, source, seeds: [], builds: [], ...none };
 }
 
 const SEVERITIES: readonly NeedJudgement["is"][] = ["met", "unsure", "waived", "missed"];

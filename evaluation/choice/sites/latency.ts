@@ -2,12 +2,13 @@
 
 import type { Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
+import { storageOf } from "../../deployment.ts";
 import { linkOf } from "../../hardware.ts";
 import { estimateSites, type Arrangement, type SiteLatency } from "../../sites/formula.ts";
 import { leaderSitesOf, sitesOf } from "../../sites/sites.ts";
 import type { Latency, System } from "../../system.ts";
-import { durabilityOf, readPromiseOf, type Reader } from "../guarantees.ts";
-import { arrangementOf, spreadsLeaders, storageOf } from "./arrangement.ts";
+import type { Reader } from "../guarantees.ts";
+import { arrangementOf, spreadsLeaders } from "./arrangement.ts";
 
 export interface ClientLatency {
   readonly site: string;
@@ -36,22 +37,16 @@ export function estimateLatencies(topology: Topology, system: System, reader: Re
   });
 }
 
-function estimateWithLeader(topology: Topology, given: System, reader: Reader): ClientLatency[] {
-  const storage = storageOf(topology, given);
-  const system = storage === "shared-disk" ? { ...given, disk: given.sharedDisk } : given;
-  const { disk, objectStore, load } = system;
-  const arrangement = arrangementOf(topology, system);
+function estimateWithLeader(topology: Topology, system: System, reader: Reader): ClientLatency[] {
+  const { disk, sync } = storageOf(topology, system);
+  const arrangement = arrangementOf(topology, system, reader);
+  const [{ load }, { reads }] = [system, arrangement];
   const estimateWith = (reads: Arrangement["reads"]): readonly SiteLatency[] =>
-    estimateSites(system, { ...arrangement, reads }).service?.sites ?? [];
-  const [atLeader, atNearest, confirmed] = [estimateWith("leader"), estimateWith("nearest"), estimateWith("majority")];
-  // A replica must ask the leader before it answers a linearizable read, which saves its clients no time.
-  const asksLeader = reader === "replica" && readPromiseOf(topology, reader) === "linearizable";
-  const { reads } = asksLeader ? ({ reads: "majority" } as const) : arrangementOf(topology, system, reader);
-  const awaitsUpload = storage === "object-store" && durabilityOf(topology, []) === "keeps-writes";
-  const sync = awaitsUpload ? objectStore.write : disk.sync;
+    estimateSites({ ...system, disk }, { ...arrangement, reads }).service?.sites ?? [];
+  const [atLeader, answered] = [estimateWith("leader"), estimateWith(reads)];
   const slowFetch = load.cached < 0.5 ? disk.read.p99 - disk.read.p50 : load.cached < 0.99 ? disk.read.p99 : 0;
   return atLeader.flatMap(({ site, share, write, read: plain }, at) => {
-    const read = { leader: atLeader, nearest: atNearest, majority: confirmed }[reads][at]?.read ?? plain;
+    const read = answered[at]?.read ?? plain;
     // At worst, a read waits for the whole round of heartbeats that is on its way, and then for its own.
     const slowRead = reads === "majority" ? Math.max(read, 2 * write - plain) : read;
     const latency = {

@@ -1,12 +1,12 @@
 /** Calculates what the loss of sites or machines does to a design. */
 
 import type { Topology } from "../../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
+import { protocolOn, storageOf } from "../../deployment.ts";
 import { estimateSites, type Arrangement, type Estimate } from "../../sites/formula.ts";
 import { isVoter, lossesOf, type Member } from "../../sites/sites.ts";
 import type { System } from "../../system.ts";
 import { durabilityOf } from "../guarantees.ts";
-import { arrangementOf, electsLeader, spreadsLeaders, storageOf } from "./arrangement.ts";
+import { arrangementOf, spreadsLeaders } from "./arrangement.ts";
 
 /** How writes come back: they never stop, the design recovers by itself, a person acts, or only the repair helps. */
 export type Recovery = "unaffected" | "automatic" | "person" | "repair";
@@ -42,35 +42,33 @@ export function aftermathOf(
   const led = spreadsLeaders(topology, system) ? { ...system, leader: sites } : system;
   const estimate = estimateSites(led, arrangement, lost);
   const { losesLeader, keepsWrites, remaining, service } = estimate;
-  const storage = storageOf(topology, system);
+  const [{ keeper, isAwaited }, { failover }] = [storageOf(topology, system), protocolOn(topology, system)];
   // The server of a shared disk stands at the leader's site.
-  const losesDisk = storage === "shared-disk" && lost.includes(arrangement.members[0]?.site ?? "");
+  const losesDisk = keeper === "leader-site" && lost.includes(arrangement.members[0]?.site ?? "");
   const hindrance = losesDisk ? "no-copy" : findHindrance(topology, system, arrangement, estimate);
-  const isOutside = storage !== "own-disks" && !losesDisk;
-  const isKept = isOutside ? !losesLeader || durabilityOf(topology, []) === "keeps-writes" : keepsWrites;
+  const isOutside = keeper !== "nodes" && !losesDisk;
+  const isKept = keepsWrites || (isAwaited && !losesDisk && durabilityOf(topology, []) === "keeps-writes");
   const loses = hindrance === "no-copy" && !isOutside ? "everything" : isKept ? "nothing" : "last-writes";
   const isStuck = hindrance !== undefined && hindrance !== "standby" && hindrance !== "one-copy";
   const common = { hindrance, loses, losesLeader, remaining, service } as const;
-  if (isStuck) return { ...common, recovery: "repair", service: undefined };
+  if (isStuck || (losesLeader && failover === "none")) return { ...common, recovery: "repair", service: undefined };
   if (!losesLeader && hindrance === undefined) return { ...common, recovery: "unaffected" };
-  return { ...common, recovery: hindrance === "standby" || topology.onCall !== undefined ? "person" : "automatic" };
+  return { ...common, recovery: hindrance === "standby" || failover === "operator" ? "person" : "automatic" };
 }
 
 function findHindrance(
   topology: Topology,
   system: System,
-  { members, waitsFor }: Arrangement,
+  { members, writeQuorum }: Arrangement,
   { hasQuorum, canAcknowledge, losesLeader, remaining, service }: Estimate,
 ): Hindrance | undefined {
   if (service === undefined) return "no-copy";
   const [voters, left] = [members.filter(isVoter).length, remaining.filter(isVoter).length];
   if (left === 0) return "standby";
-  const elects = electsLeader(topology, system);
-  if (elects && !hasQuorum) return "no-majority";
-  // One of a pair may run alone if a witness or a person records that the other copy falls behind.
-  const mayRunAlone = voters === 2 && (elects || topology.faultModel.within.get("wipe") === "minority");
-  if (!canAcknowledge) return mayRunAlone ? "one-copy" : "waits";
-  return waitsFor === "one" && losesLeader && left < voters - 1 ? "unknown-newest" : undefined;
+  const { failover, runsAlone } = protocolOn(topology, system);
+  if (failover === "majority" && !hasQuorum) return "no-majority";
+  if (!canAcknowledge) return runsAlone ? "one-copy" : "waits";
+  return writeQuorum === "two" && losesLeader && left < voters - 1 ? "unknown-newest" : undefined;
 }
 
 /** Returns what each loss of sites or zones that the system must survive does to a design. */
@@ -87,6 +85,6 @@ export function aftermathOfLeader(topology: Topology, system: System): Aftermath
 
 /** Whether all copies that acknowledge a write may be at a site or in a zone whose loss the system must survive. */
 export function acknowledgesInOneZone(topology: Topology, system: System): boolean {
-  // An object store is assumed to survive the loss of a zone.
-  return !usesObjectStore(topology) && listAftermaths(topology, system).some(({ loses }) => loses !== "nothing");
+  if (storageOf(topology, system).keeper === "service") return false;
+  return listAftermaths(topology, system).some(({ loses }) => loses !== "nothing");
 }

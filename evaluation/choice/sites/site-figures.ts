@@ -3,22 +3,21 @@
 import type { Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { latencyBySite, measuredSiteLosses, type MeasuredSiteLoss } from "../../figures/by-site.ts";
-import { figureOf } from "../../figures/figures.ts";
+import { figureOf, type Source } from "../../figures/figures.ts";
 import type { Measurements } from "../../saved/measurements.ts";
 import { listSiteLosses } from "../../site-loss.ts";
 import { leaderSitesOf, lossesOf } from "../../sites/sites.ts";
 import type { Latency, System } from "../../system.ts";
 import { readPromiseOf, type Reader } from "../guarantees.ts";
 import { arrangementOf } from "./arrangement.ts";
-import { withoutEstimates } from "./estimated.ts";
 import { countWritesIn, estimateLostTime, estimateOutage, timeoutOf } from "./harm.ts";
 import { estimateLatencies, type ClientLatency } from "./latency.ts";
 import { aftermathOf, type Aftermath } from "./losses.ts";
 
-export type Source = "formula" | "simulation";
+export type SiteSource = Extract<Source, "formula" | "simulation">;
 
 export interface ClientFigures extends ClientLatency {
-  readonly source: Source;
+  readonly source: SiteSource;
 }
 
 /** What the loss of some sites costs, in the worst of its three ways: without power, cut off, or destroyed. */
@@ -36,7 +35,7 @@ export interface LossFigures extends Pick<Aftermath, "recovery" | "hindrance"> {
   readonly leader: string | undefined;
   /** The median write afterwards from each site with clients, and from that of the leader, to which they may move. */
   readonly clients: readonly { readonly site: string; readonly write: Duration }[];
-  readonly source: Source;
+  readonly source: SiteSource;
 }
 
 export interface SiteFigures {
@@ -59,7 +58,7 @@ export function describeService(
     design: topology.id,
     leader: leaderSitesOf(measurements.system)[0] ?? "",
     readAge: mayBeOld ? figureOf("replica-age", topology, measurements)?.value : undefined,
-    clients: listClients(topology, withoutEstimates(measurements), reader),
+    clients: listClients(topology, measurements, reader),
   };
 }
 

@@ -5,8 +5,8 @@ import type { Measurements } from "../../../evaluation/saved/measurements.ts";
 import { describeSites } from "../../../evaluation/sites/describe-sites.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import type { System } from "../../../evaluation/system.ts";
+import type { ServiceName } from "../../../topologies/definition/placement.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
 import type { ScreenSettings } from "../../shell/route.ts";
 
 export const SITE_AMOUNTS = ["machines", "witnesses", "standbys", "clients"] as const;
@@ -25,8 +25,11 @@ export interface Draft extends Readonly<Record<(typeof LOSS_NEEDS)[number], stri
   readonly leader: readonly number[];
   /** The losses to survive; empty for that of any one site. */
   readonly losses: readonly (readonly number[])[];
-  readonly hasObjectStore: boolean;
+  readonly lacks: readonly ServiceName[];
 }
+
+/** The service that the form asks about. */
+export const OPTIONAL_SERVICE: ServiceName = "object-store";
 
 const LOSS_SETTINGS = { lost: "site-rpo", lostTime: "site-rpo-time", writesBackWithin: "site-rto" } as const;
 
@@ -51,7 +54,7 @@ export const EXAMPLE: Draft = {
   lost: "",
   lostTime: "",
   writesBackWithin: "",
-  hasObjectStore: false,
+  lacks: [OPTIONAL_SERVICE],
 };
 
 /** Returns undefined if the address has no sites. In an address, the sites are numbered from 1. */
@@ -81,7 +84,7 @@ export function readDraft(settings: ScreenSettings): Draft | undefined {
     lost: text(LOSS_SETTINGS.lost),
     lostTime: text(LOSS_SETTINGS.lostTime),
     writesBackWithin: text(LOSS_SETTINGS.writesBackWithin),
-    hasObjectStore: settings["store"] !== "no",
+    lacks: settings["store"] === "no" ? [OPTIONAL_SERVICE] : [],
   };
 }
 
@@ -96,7 +99,7 @@ export function settingsOfDraft(draft: Draft): ScreenSettings {
     ["leader", numbersOf(draft.leader)],
     ["survive", draft.losses.map(numbersOf).join(".")],
     ...LOSS_NEEDS.map((need) => [LOSS_SETTINGS[need], draft[need]] as const),
-    ["store", draft.hasObjectStore ? "" : "no"],
+    ["store", draft.lacks.includes(OPTIONAL_SERVICE) ? "no" : ""],
   ];
   // A site without a name is still a site.
   return Object.fromEntries(settings.filter(([name, text]) => text !== "" || /^site\d/.test(name)));
@@ -104,14 +107,15 @@ export function settingsOfDraft(draft: Draft): ScreenSettings {
 
 /** Returns undefined if the measured system names no sites. */
 export function draftOfMeasured({ system, batches }: Measurements): Draft | undefined {
-  // Measurements do not record `objectStore: false`, but then they have no runs of a design that needs one.
+  // Older measurements do not record what the system lacks, but they have no runs of a design that needs it.
   const isMeasured = ({ id }: Topology): boolean => batches.some(({ design }) => design === id);
-  return draftOf(system, MAIN_DESIGNS.filter(usesObjectStore).some(isMeasured));
+  const needing = MAIN_DESIGNS.filter(({ services = [] }) => services.includes(OPTIONAL_SERVICE));
+  return draftOf(needing.some(isMeasured) ? system : { ...system, lacks: [OPTIONAL_SERVICE] });
 }
 
 /** Returns undefined if the system names no sites. */
-export function draftOf(system: System, hasObjectStore: boolean): Draft | undefined {
-  const { sites, leader = [], needs } = system;
+export function draftOf(system: System): Draft | undefined {
+  const { sites, leader = [], needs, lacks = [] } = system;
   if (sites === undefined) return undefined;
   const inFile = new Map(describeSites(system));
   const amounts = inFile.get("sites") as Readonly<Record<string, Readonly<Record<string, number | string>>>>;
@@ -133,7 +137,7 @@ export function draftOf(system: System, hasObjectStore: boolean): Draft | undefi
     lost: lost || lostTime,
     lostTime: lost && lostTime,
     writesBackWithin,
-    hasObjectStore,
+    lacks,
   };
 }
 
@@ -160,7 +164,7 @@ export function withAddedSite(draft: Draft): Draft {
 
 /** Returns the draft with the sites of a proposed system. A site that the proposal adds has no proper name yet. */
 export function withProposal(draft: Draft, proposed: System): Draft {
-  const changed = draftOf(proposed, draft.hasObjectStore) ?? draft;
+  const changed = draftOf(proposed) ?? draft;
   const added = changed.sites.findIndex(({ name }) => draft.sites.every((site) => site.name !== name));
   return withSite(changed, added, { name: findFreeName(draft.sites) });
 }

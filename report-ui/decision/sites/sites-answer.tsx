@@ -2,13 +2,12 @@ import { useLayoutEffect, useMemo } from "preact/hooks";
 import { unstatedNeeds, type ReadSystem } from "../../../evaluation/choice/read-system.ts";
 import { adviseSites, listConfirmingSeries, type SiteAdvice } from "../../../evaluation/choice/sites/advise.ts";
 import { noMeasurements, type Measurements } from "../../../evaluation/saved/measurements.ts";
-import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
+import { mainDesignsFor } from "../../../evaluation/standard-systems.ts";
 import { isMeasuredAlike } from "../../../evaluation/system.ts";
 import { fullName } from "../../../messages/design-names.ts";
-import { sitesText, type SitesText, type TextTable } from "../../../report/choice/sites.ts";
+import { sitesText, type SitesText, type TextTable, summarizeSources } from "../../../report/choice/sites.ts";
 import { systemFileOf } from "../../../report/choice/system-template.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
-import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
 import { CopyButton } from "../../shell/copy-button.tsx";
 import { usePage } from "../../shell/page.ts";
 import { Answer, looserNeedsText } from "../answer.tsx";
@@ -62,9 +61,8 @@ export function SitesAnswer({ report, measured, draft }: Props) {
   );
 }
 
-function advise({ defaults, lacksObjectStore }: ReadSystem, runs: Measurements): SiteAdvice {
-  const designs = MAIN_DESIGNS.filter((design) => lacksObjectStore !== true || !usesObjectStore(design));
-  return adviseSites(designs, runs, { unstated: unstatedNeeds(defaults) });
+function advise({ system, defaults }: ReadSystem, runs: Measurements): SiteAdvice {
+  return adviseSites(mainDesignsFor(system), runs, { unstated: unstatedNeeds(defaults) });
 }
 
 interface AnswerProps extends Pick<Props, "report" | "draft"> {
@@ -77,11 +75,12 @@ interface AnswerProps extends Pick<Props, "report" | "draft"> {
 function AnswerBySite({ report, draft, read, runs, advice, text }: AnswerProps) {
   const page = usePage();
   const { choice, siteRemedy, shown } = advice;
-  const file = (): string => systemFileOf(read.system, read.lacksObjectStore && { objectStore: false });
+  const file = (): string => systemFileOf(read.system);
   const isConfirmed = shown !== undefined && listConfirmingSeries(advice).length === 0;
+  const source = summarizeSources(advice);
   const mark = (
-    <span class="sites-source" data-severity={isConfirmed ? "none" : "mild"}>
-      {page.say(isConfirmed ? "site-form-simulated" : "site-form-estimate")}
+    <span class="sites-source" data-severity={source === "simulation" ? "none" : "mild"}>
+      {page.say(`site-form-source-${source}`)}
     </span>
   );
   const remedies = [

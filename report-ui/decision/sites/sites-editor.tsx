@@ -10,6 +10,7 @@ import {
   withSite,
   type Draft,
   type SiteDraft,
+  OPTIONAL_SERVICE,
 } from "./draft.ts";
 import { canLead, type DraftMistake } from "./system-of-draft.ts";
 
@@ -76,8 +77,10 @@ export function SitesEditor(props: Props) {
         <input
           type="checkbox"
           name="store"
-          checked={draft.hasObjectStore}
-          onChange={({ currentTarget: { checked } }) => edit((now) => ({ ...now, hasObjectStore: checked }))}
+          checked={!draft.lacks.includes(OPTIONAL_SERVICE)}
+          onChange={({ currentTarget: { checked } }) =>
+            edit((now) => ({ ...now, lacks: checked ? [] : [OPTIONAL_SERVICE] }))
+          }
         />
         {page.say("site-form-store")}
       </label>

@@ -26,7 +26,8 @@ export function systemOfDraft(draft: Draft, base: System): ReadSystem | DraftMis
   const names = draft.sites.map(({ name }) => name);
   const twice = names.find((name, place) => names.indexOf(name) < place);
   if (twice !== undefined) return { id: "site-form-name-twice", params: { place: `sites.${twice}`, name: twice } };
-  const { machines, roundTrip, needs, ...rest } = describeSystem(base) as Readonly<Record<string, Group | undefined>>;
+  const content = describeSystem({ ...base, lacks: draft.lacks });
+  const { machines, roundTrip, needs, ...rest } = content as Readonly<Record<string, Group | undefined>>;
   const namesOf = (places: readonly number[]): string[] => places.flatMap((place) => names[place] ?? []);
   const siteLoss = {
     ...statedOf(LOSS_NEEDS.map((need) => [need, draft[need]])),
@@ -41,7 +42,6 @@ export function systemOfDraft(draft: Draft, base: System): ReadSystem | DraftMis
     sites: Object.fromEntries(draft.sites.map((site, place) => [site.name, describeSite(draft, place)])),
     leader: namesOf(draft.leader.filter((place) => canLead(draft.sites[place]))),
     needs: { ...needs, siteLoss },
-    ...(!draft.hasObjectStore && { objectStore: false }),
   });
   return read.mistakes[0] ?? read;
 }

@@ -38,6 +38,14 @@ test("the terminal and the review give the answer by site, and keep the names of
   expect(rows.filter((row) => row.startsWith(escaped))).toHaveLength(2);
 });
 
+test("the review says that the system has no object store, and which designs that leaves out", async () => {
+  await answer("compare --system sites.json5 --quick --markdown review.md");
+  const review = readFileSync("review.md", "utf8");
+  expect(review).toMatch(/^\| objectStore +\| false +\| +\|$/m);
+  expect(review).toContain("  objectStore: false,");
+  expect(review).toMatch(saying("review-left-out", { designs: /object-store:backup.*object-store:writer/ }));
+});
+
 test("--json prints only the choice, with the figures by site and their source", async () => {
   const { out } = await answer("compare --system sites.json5 --quick --json");
   expect(JSON.parse(out)).toMatchObject({

@@ -66,17 +66,22 @@ describe("an estimate for another load", { tags: ["slow"] }, () => {
   test("doubts a latency only if the longer queues of a heavier load could take it beyond its limit", () => {
     const latencyAt = (rate: number, writeP99: number) =>
       judgementOf(choose({ rate }, "one-rack", { writeP99 }).fitting[0], "writeP99");
-    expect(latencyAt(24_000, 10 * MILLISECOND)).toMatchObject({ is: "met", estimated: "other-load" });
-    expect(latencyAt(1_000, MILLISECOND)).toMatchObject({ is: "met", estimated: "other-load" });
+    expect(latencyAt(24_000, 10 * MILLISECOND)).toMatchObject({ is: "met", figure: { source: "other-load" } });
+    expect(latencyAt(1_000, MILLISECOND)).toMatchObject({ is: "met", figure: { source: "other-load" } });
     expect(latencyAt(24_000, MILLISECOND)).toMatchObject({ is: "unsure", isUndecided: true });
   });
 
   test("scales the lost writes with the rate of writes", () => {
     const lossAt = (load: Partial<Load>) => judgementOf(candidateIn(choose(load), "wal-stream:async"), "lost");
     expect(lossAt({ rate: 8_000, reads: 0 })).toMatchObject({
-      estimated: "scaled",
-      figure: { value: 4 * lossAt({}).figure.value },
+      figure: { source: "scaled", value: 4 * lossAt({}).figure.value },
     });
+  });
+
+  test("never lowers the cost of a backup for more load", () => {
+    const costAt = (rate: number): number => candidateIn(choose({ rate }), "object-store:backup").cost.value;
+    const costs = [4_000, 8_000, 12_000, 16_000, 32_000].map(costAt);
+    expect(costs).toEqual(costs.toSorted((a, b) => a - b));
   });
 
   test("includes the download of more data in the outage of a node that is restored from an object store", () => {

@@ -15,7 +15,7 @@ function systemOf(file: object): System {
 function estimate(system: System, lost: readonly string[] = [], changes: Partial<Arrangement> = {}): Estimate {
   return estimateSites(
     system,
-    { members: placedMembersOf(system), waitsFor: "majority", reads: "leader", ...changes },
+    { members: placedMembersOf(system), writeQuorum: "majority", reads: "leader", ...changes },
     lost,
   );
 }
@@ -57,7 +57,7 @@ describe("after the loss of a site", () => {
     expect(millisecondsOf(after)).toEqual([70, 40, 80]);
     expect(estimate(system, ["east", "west"])).toMatchObject({ hasQuorum: false, keepsWrites: false });
     // The one replica that a write waits for may be beside the leader.
-    expect(estimate(system, ["east"], { waitsFor: "one" }).keepsWrites).toBe(false);
+    expect(estimate(system, ["east"], { writeQuorum: "two" }).keepsWrites).toBe(false);
   });
 
   test("two and one outlast only the small site", () => {
@@ -71,16 +71,16 @@ describe("after the loss of a site", () => {
   test("a witness completes the quorum, but is no copy", () => {
     const sites = { a: { machines: 1, to: { b: "1.2ms" } }, b: { machines: 1 }, c: { witnesses: 1 } };
     const system = systemOf({ sites, roundTrip: { "node-node": "20ms" } });
-    expect(millisecondsOf(estimate(system, [], { waitsFor: "one" }))?.[0]).toBe(1);
+    expect(millisecondsOf(estimate(system, [], { writeQuorum: "two" }))?.[0]).toBe(1);
     const alone = { hasQuorum: true, keepsWrites: true, canAcknowledge: false };
-    expect(estimate(system, ["a"], { waitsFor: "one" })).toMatchObject(alone);
+    expect(estimate(system, ["a"], { writeQuorum: "two" })).toMatchObject(alone);
     // The leader and the witness are a majority, so the other copy may lack a write.
     expect(estimate(system, ["a"]).keepsWrites).toBe(false);
   });
 
   test("a standby may lack writes, because none waits for it", () => {
     const system = systemOf({ sites: { main: { machines: 3, to: { spare: "70ms" } }, spare: { standbys: 1 } } });
-    expect(millisecondsOf(estimate(system, [], { waitsFor: "all" }))).toEqual([0, 70]);
+    expect(millisecondsOf(estimate(system, [], { writeQuorum: "all" }))).toEqual([0, 70]);
     expect(estimate(system, ["main"])).toMatchObject({
       hasQuorum: false,
       keepsWrites: false,
@@ -89,7 +89,7 @@ describe("after the loss of a site", () => {
     const members = placedMembersOf(system);
     const withoutLeader = estimateSites(
       system,
-      { members, waitsFor: "majority", reads: "leader" },
+      { members, writeQuorum: "majority", reads: "leader" },
       members.slice(0, 1),
     );
     expect(withoutLeader).toMatchObject({ hasQuorum: true, keepsWrites: true, service: { leader: "main" } });

@@ -4,8 +4,7 @@ import { expect } from "vitest";
 import { readSystem, unstatedNeeds } from "../../../evaluation/choice/read-system.ts";
 import { adviseSites, type SiteAdvice } from "../../../evaluation/choice/sites/advise.ts";
 import { noMeasurements, type Measurements } from "../../../evaluation/saved/measurements.ts";
-import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
-import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
+import { mainDesignsFor } from "../../../evaluation/standard-systems.ts";
 
 export const DEPLOYMENTS = [
   "witness",
@@ -22,10 +21,9 @@ export function readDeployment(name: (typeof DEPLOYMENTS)[number]): string {
 
 /** Returns the advice for the content of a system file, from the formula and from the runs that are given. */
 export function advised(file: object | string, runs?: Measurements): SiteAdvice {
-  const { system, defaults, mistakes, lacksObjectStore } = readSystem(
-    typeof file === "string" ? JSON5.parse(file) : file,
-  );
+  const { system, defaults, mistakes } = readSystem(typeof file === "string" ? JSON5.parse(file) : file);
   expect(mistakes).toEqual([]);
-  const designs = MAIN_DESIGNS.filter((design) => lacksObjectStore !== true || !usesObjectStore(design));
-  return adviseSites(designs, runs ?? noMeasurements(system, "quick"), { unstated: unstatedNeeds(defaults) });
+  return adviseSites(mainDesignsFor(system), runs ?? noMeasurements(system, "quick"), {
+    unstated: unstatedNeeds(defaults),
+  });
 }

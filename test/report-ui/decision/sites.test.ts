@@ -7,7 +7,7 @@ import { describe, expect, test } from "vitest";
 import { readSystem, unstatedNeeds } from "../../../evaluation/choice/read-system.ts";
 import { adviseSites } from "../../../evaluation/choice/sites/advise.ts";
 import { noMeasurements } from "../../../evaluation/saved/measurements.ts";
-import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
+import { mainDesignsFor } from "../../../evaluation/standard-systems.ts";
 import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
 import { fullName } from "../../../messages/design-names.ts";
 import { NeedsScreen } from "../../../report-ui/decision/needs-screen.tsx";
@@ -26,7 +26,6 @@ import { systemOfDraft } from "../../../report-ui/decision/sites/system-of-draft
 import { formatRoute } from "../../../report-ui/shell/route.ts";
 import { sitesText } from "../../../report/choice/sites.ts";
 import type { SuiteReport } from "../../../report/suite-report.ts";
-import { usesObjectStore } from "../../../topologies/definition/uses-object-store.ts";
 import { reportOf } from "../../report/support/suite-reports.ts";
 import { saying } from "../../support/saying.ts";
 import { draw, type Drawn } from "../support/drawn.ts";
@@ -51,8 +50,8 @@ function systemOf(draft: Draft) {
 }
 
 describe.each(readdirSync(FOLDER))("the deployment %s", (name) => {
-  const { system, lacksObjectStore } = readExample(name);
-  const settings = settingsOfDraft(draftOf(system, lacksObjectStore !== true) as Draft);
+  const { system } = readExample(name);
+  const settings = settingsOfDraft(draftOf(system) as Draft);
 
   test("passes through the address unchanged", () => {
     expect(systemOfDraft(readDraft(settings) as Draft, system)).toMatchObject({ system, mistakes: [] });
@@ -63,7 +62,7 @@ describe.each(readdirSync(FOLDER))("the deployment %s", (name) => {
     const page = screen({ system: "report" }, report);
     const saved = readSystem(JSON5.parse(page.all("pre")[1].text));
     expect([saved.system.sites, saved.system.leader, saved.mistakes]).toEqual([system.sites, system.leader, []]);
-    const designs = MAIN_DESIGNS.filter((design) => saved.lacksObjectStore !== true || !usesObjectStore(design));
+    const designs = mainDesignsFor(saved.system);
     const advice = adviseSites(designs, noMeasurements(saved.system, "quick"), {
       unstated: unstatedNeeds(saved.defaults),
     });

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import { membersOf, withDeclaredMembers } from "../../../topologies/definition/members.ts";
-import { memberUseOf } from "../../../topologies/member-use.ts";
+import { membersOf, withDeclaredMembers, memberUseOf } from "../../../topologies/definition/members.ts";
 import type { ClusterSettings, Topology } from "../../../topologies/definition/topology.ts";
 import type { RaftNodeState } from "../../../topologies/raft/node.ts";
 import { Story } from "../wal-stream/support/story.ts";

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { readSystem } from "../../../evaluation/choice/read-system.ts";
-import { hardwareOf, objectStoreOf } from "../../../evaluation/hardware.ts";
-import { restoreTimeOf } from "../../../evaluation/object-store.ts";
+import { hardwareOf } from "../../../evaluation/hardware.ts";
+import { objectStoreOf } from "../../../evaluation/object-store.ts";
+import { restoreTimeOf } from "../../../evaluation/storage.ts";
 import { readSmallFile } from "../../../engine/base/file-io.ts";
 import { DEFAULT_OPTIONS } from "../../../engine/index.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";

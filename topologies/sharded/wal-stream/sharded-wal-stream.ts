@@ -7,6 +7,7 @@ import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
 import { isIdempotentInRaft, isIdempotentInStreaming } from "../../serving/idempotent-requests.ts";
 import { MEMBER_SETTINGS } from "../../definition/members.ts";
+import { protocolOf } from "../../definition/protocol.ts";
 import { STREAM_SETTINGS } from "../../wal-stream/settings.ts";
 import { holding } from "../../definition/roles.ts";
 import { ScopedHost } from "../../serving/scoped-host.ts";
@@ -17,6 +18,7 @@ import { supervisedComplexity, walStreamSupervised } from "../../wal-stream/supe
 import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../definition/topology.ts";
 import { StreamCaller } from "../../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../../wal-stream/checks/leftovers.ts";
+import { shardedSettingsOf } from "../settings.ts";
 import { ShardedStreamClient } from "./client.ts";
 import { ShardedStreamNode, SYNC } from "./node.ts";
 import { STREAM_STEPS, streamActions } from "./operator.ts";
@@ -77,6 +79,10 @@ export const shardedWalStream: Topology = {
     promise.property === "converges" ? { ...promise, within: CONVERGENCE } : promise,
   ),
   settings: { ...STREAM_SETTINGS, sync: SYNC, leaders: MEMBER_SETTINGS.leaders },
+  protocol: (config) => ({
+    ...protocolOf(walStreamSupervised, config),
+    sharding: shardedSettingsOf(config, { reads: "read-index" }).placement === "ranges" ? "ranges" : "hash",
+  }),
   roles: [
     { role: "primary", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },
     { role: "leader", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },

@@ -6,6 +6,7 @@ import { holding } from "../../definition/roles.ts";
 import { RoutedClient } from "../../clients/routed-client.ts";
 import type { Topology } from "../../definition/topology.ts";
 import { COMMON_AND_FOREIGN, tolerates } from "../../definition/fault-model.ts";
+import { UNREPLICATED } from "../../definition/protocol.ts";
 import { AsWrittenNode, SURVEY_PORT } from "./node.ts";
 import { WAL_PORT } from "./wal-sender.ts";
 
@@ -33,6 +34,7 @@ export const walStreamAsWritten: Topology = {
   ],
   // Nothing restarts the primary after a failed write, so a full disk would end all writes.
   faultModel: tolerates(...COMMON_AND_FOREIGN, "suspend"),
+  protocol: UNREPLICATED,
   opensEngine: true,
   roles: [
     { role: "primary", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },

@@ -5,6 +5,7 @@
  */
 import { withLeases } from "../../definition/fault-model.ts";
 import { withoutMemberSettings } from "../../definition/members.ts";
+import { protocolOf } from "../../definition/protocol.ts";
 import { nodeNames, toleratesLostDisks } from "../../replication/local-disks.ts";
 import type { ClusterConfig, NodeState, OperatorAction, Topology } from "../../definition/topology.ts";
 import { rolesOf } from "../checks/invariants.ts";
@@ -69,6 +70,7 @@ const design = walStream({
 export const walStreamStandby: Topology = {
   ...design,
   settings: withoutMemberSettings(design.settings),
+  protocol: (config) => ({ ...protocolOf(design, pairOf(config)), runsAlone: true }),
   actions: design.actions.filter(({ name }) => STEPS.includes(name)).map(onPair),
   place: (config) => design.place(pairOf(config)),
   cores: () => [NODES],

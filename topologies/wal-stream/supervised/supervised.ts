@@ -4,12 +4,14 @@ import { withLeases } from "../../definition/fault-model.ts";
 import { complexityOf as complexityOfRaft } from "../../raft/checks/complexity.ts";
 import { MEMBER_SETTINGS, membersOf } from "../../definition/members.ts";
 import type { ModePromise } from "../../definition/promises.ts";
+import { protocolOf } from "../../definition/protocol.ts";
 import { nameRaftMessage } from "../../raft/message-names.ts";
 import type { ClusterConfig, Complexity, Topology } from "../../definition/topology.ts";
 import { complexityOf } from "../checks/complexity.ts";
 import { walStreamSettingsOf, type ModeSettings } from "../settings.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../wal-stream.ts";
 import { failoversHaveLease, leaseEndsPrimary, leaseIsRenewed, primaryLease } from "../checks/supervisor-invariants.ts";
+import { isWitnessedPair } from "../members.ts";
 import { SupervisedNode } from "./node.ts";
 import type { SupervisorParts } from "./parts.ts";
 import { supervisorSettingsOf } from "./settings.ts";
@@ -69,6 +71,11 @@ function withSupervisor({ id, summary, sync, promises }: SupervisedMode, parts?:
   return {
     ...design,
     settings: { ...design.settings, ...MEMBER_SETTINGS },
+    protocol: (config) => {
+      const manual = protocolOf(design, config);
+      const runsAlone = manual.runsAlone || isWitnessedPair(config, walStreamSettingsOf(config, settings).sync);
+      return { ...manual, runsAlone, reads: "lease", failover: "majority", detector: "lease" };
+    },
     invariants: [...design.invariants, primaryLease, failoversHaveLease, leaseEndsPrimary, leaseIsRenewed],
     takeover: (config) => takeoverOf(config, settings),
     complexity: supervisedComplexity(),

@@ -2,6 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { judgementOf } from "../../../../evaluation/choice/judgements.ts";
 import type { SiteAdvice } from "../../../../evaluation/choice/sites/advise.ts";
+import { figureOf } from "../../../../evaluation/figures/figures.ts";
 import { noMeasurements, withSeed } from "../../../../evaluation/saved/measurements.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../../../host/time.ts";
 import { advised, DEPLOYMENTS, readDeployment } from "../../support/advised.ts";
@@ -184,8 +185,27 @@ test("a simulated figure replaces the estimate, and can change the choice", () =
   const slow = choice.others.find(({ topology }) => topology.id === series.design);
   expect(slow.bySite.losses[0]).toMatchObject({ outage: 2 * MINUTE, source: "simulation" });
   expect(slow.bySite.clients[0].source).toBe("formula");
-  expect([judgementOf(slow, "writesBackWithin").estimated, judgementOf(slow, "writeP99").estimated]).toEqual([
-    undefined,
-    "formula",
-  ]);
+  expect(judgementOf(slow, "writesBackWithin").figure.source).toBe("simulation");
+  expect(judgementOf(slow, "writeP99").figure.source).toBe("formula");
+});
+
+test("an estimate is no run: it has no batch, no seed and no build", () => {
+  const { measurements, shown } = advised(readDeployment("preferred-leader"));
+  expect(measurements.batches).toEqual([]);
+  const figures = shown.judgements.flatMap((each) => ("figure" in each ? [each.figure] : []));
+  expect(figures.length).toBeGreaterThan(3);
+  for (const figure of figures)
+    expect(figure).toMatchObject({ source: "formula", seeds: [], builds: [], runs: undefined });
+});
+
+// The expected rates are those of simulations of these systems, whose seeds differ by a fifth.
+test.each([
+  [2, "raft:read-index", 32_000],
+  [3, "raft:read-index", 25_000],
+  [3, "sharded:read-index", 79_000],
+])("with %i machines at each of three sites, the throughput of %s follows the copies", (machines, design, rate) => {
+  const sites = { a: { machines, clients: 1 }, b: { machines }, c: { machines } };
+  const { measurements, choice } = advised({ sites, roundTrip: { "node-node": "1.2ms" } });
+  const { topology } = choice.standings.find((each) => each.topology.id === design);
+  expect(Math.abs(figureOf("highest-rate", topology, measurements).value / rate - 1)).toBeLessThan(0.2);
 });
