@@ -15,7 +15,7 @@ import type { DesignSurvey } from "../scenarios/survey/design-survey.ts";
 import { calmPlan } from "../scenarios/survey/survey-plan.ts";
 import { fitToSurvey } from "../scenarios/fitted.ts";
 import { hasApplicationNodes, isRealCluster, isReplicated } from "../scenarios/survey/node-roles.ts";
-import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";
+import { hasSafeActions } from "../scenarios/operator-actions/scenario.ts";
 import { modeOf } from "../topologies/definition/family.ts";
 import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
@@ -92,8 +92,6 @@ const lacksChains = (design: Topology, survey: DesignSurvey): boolean => !isReal
 
 /** Faults of disks are injected only into an application's database, whose storage is not what its users want tested. */
 const hasOwnDisks = (_design: Topology, survey: DesignSurvey): boolean => !hasApplicationNodes(survey);
-
-const hasSafeActions = (design: Topology): boolean => listSafeActions(design).length > 0;
 
 const hasSharedDisk = (design: Topology): boolean => design.place(calmPlan(design).cluster).sharedDisk !== undefined;
 

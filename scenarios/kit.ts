@@ -12,7 +12,7 @@ export type { ReadTarget, SyncMode } from "../topologies/clients/client-interfac
 export type { ClusterConfig, ClusterSettings } from "../topologies/definition/topology.ts";
 export { defineScenario, type TimedFault } from "./definition/define-scenario.ts";
 export { drawCluster } from "./definition/drawn-cluster.ts";
-export { hold, violates } from "./suites/expectations.ts";
+export { hold, holdEverywhere, violates } from "./suites/expectations.ts";
 export { LINUX_MOUNT, machines } from "./definition/machines.ts";
 export { stepOf } from "./operator-actions/operator-step.ts";
 export { bankClients } from "./workloads/bank.ts";

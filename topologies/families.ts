@@ -32,6 +32,11 @@ export const topologies: ReadonlyMap<string, Topology> = new Map(
   FAMILIES.flatMap(({ modes }) => modes.map((mode) => [mode.id, mode])),
 );
 
+/** The modes that one would deploy, and that keep their promises. */
+export const CAREFUL_DESIGNS: readonly Topology[] = FAMILIES.flatMap(({ modes, flawed = [], isTransition = false }) =>
+  isTransition ? [] : modes.filter((mode) => !flawed.includes(mode)),
+);
+
 const BY_MODE = new Map(FAMILIES.flatMap((family) => family.modes.map(({ id }) => [id, family])));
 
 /** Returns the family of a built-in mode, of its variants and of its planted bugs. Undefined for any other design. */

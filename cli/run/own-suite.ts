@@ -16,6 +16,7 @@ import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { sourcesOf } from "../../loading/sources.ts";
 import type { RequestedMode, SuiteRequest } from "./suite-request.ts";
+import { sampledModes } from "../../scenarios/suites/sampled-modes.ts";
 
 /** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */
 const DEFAULT_SEEDS = 100;
@@ -70,7 +71,7 @@ export async function requestOwnSuite(
   };
 }
 
-/** A scenario that has expectations for at least this many designs counts as general: it suits any design. */
+/** A scenario that suites run on at least this many designs counts as general: it suits any design. */
 const GENERAL = 3;
 
 const LEFT_OUT: Readonly<Record<UntriedReason, MessageId>> = {
@@ -114,6 +115,6 @@ export async function generalEntries(
   throw new UsageError(text("error-no-general", { suite: suite.name, topology }), text("error-try-suite-ci"));
 }
 
-function isGeneral({ expectations }: Scenario): boolean {
-  return new Set([...expectations.keys()].map(familyOf)).size >= GENERAL;
+function isGeneral({ name }: Scenario): boolean {
+  return new Set(sampledModes(name).map(familyOf)).size >= GENERAL;
 }

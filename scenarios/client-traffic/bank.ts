@@ -1,4 +1,4 @@
-import { bankClients, defineScenario, drawChaos, drawCluster, hold, MILLISECOND, violates } from "../kit.ts";
+import { bankClients, defineScenario, drawChaos, drawCluster, MILLISECOND, violates, holdEverywhere } from "../kit.ts";
 
 /**
  * Clients transfer money between accounts and read all accounts together. A half-applied transfer changes the total.
@@ -6,10 +6,7 @@ import { bankClients, defineScenario, drawChaos, drawCluster, hold, MILLISECOND,
 export const bank = defineScenario({
   name: "bank",
   summary: "transfers between accounts, whose total must never change",
-  expectations: [
-    ...hold("single", "wal-stream:semi", "raft:read-index", "sharded:read-index"),
-    ["sharded:read-index+naive-reads", violates("wrong-total", "SH-6", 10)],
-  ],
+  expectations: [...holdEverywhere(), ["sharded:read-index+naive-reads", violates("wrong-total", "SH-6", 10)]],
 
   plan(random) {
     const limits = random("limits");

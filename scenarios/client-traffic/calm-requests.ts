@@ -1,10 +1,7 @@
-import { defineScenario, drawCluster, hold, MILLISECOND, SECOND } from "../kit.ts";
+import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, holdEverywhere } from "../kit.ts";
 import type { ReadRole } from "../workloads/draw.ts";
 import { dependentClients, registerGroups } from "../workloads/mixed.ts";
 import { scanClients } from "../workloads/scan.ts";
-import { CAREFUL as CAREFUL_RAFT } from "../raft/expectations.ts";
-import { CAREFUL as CAREFUL_SHARDED } from "../sharded/expectations.ts";
-import { CAREFUL as CAREFUL_STREAM } from "../wal-stream/expectations.ts";
 
 /**
  * Nothing fails, so every request must succeed. Runs with faults allow refusals, so they cannot catch a node that
@@ -13,16 +10,7 @@ import { CAREFUL as CAREFUL_STREAM } from "../wal-stream/expectations.ts";
 export const calmRequests = defineScenario({
   name: "calm-requests",
   summary: "nothing fails; clients ask primaries and replicas for every kind of read, and each must be answered",
-  expectations: hold(
-    ...CAREFUL_STREAM,
-    "wal-stream:semi:supervised",
-    "wal-stream:async:supervised",
-    ...CAREFUL_RAFT,
-    ...CAREFUL_SHARDED,
-    "sharded:wal-stream",
-    "object-store:backup",
-    "object-store:writer",
-  ),
+  expectations: [...hold("wal-stream:async"), ...holdEverywhere()],
 
   plan(random) {
     const limits = random("limits");

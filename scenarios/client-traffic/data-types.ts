@@ -5,20 +5,20 @@ import { counterClients } from "../workloads/counter.ts";
 import type { ClientsOptions } from "../workloads/draw.ts";
 import { listAppendClients } from "../workloads/list-append.ts";
 import { setClients } from "../workloads/set.ts";
+import { holdEverywhere } from "../suites/expectations.ts";
 
 interface DataType {
   readonly name: string;
   readonly summary: string;
-  readonly holdsOn: readonly string[];
   /** @param limits the stream for the further options of the clients */
   readonly clients: (random: RandomStream, limits: RandomStream, common: ClientsOptions) => ClientPlan[];
 }
 
-function scenarioOf({ name, summary, holdsOn, clients }: DataType): Scenario {
+function scenarioOf({ name, summary, clients }: DataType): Scenario {
   return defineScenario({
     name,
     summary,
-    expectations: holdsOn.map((topology) => [topology, { kind: "holds" }]),
+    expectations: holdEverywhere(),
     plan(random) {
       const limits = random("limits");
       const steps = limits.between(10, 40);
@@ -41,7 +41,6 @@ function scenarioOf({ name, summary, holdsOn, clients }: DataType): Scenario {
 export const counter = scenarioOf({
   name: "counter",
   summary: "several clients add to counters",
-  holdsOn: ["single", "raft:read-index", "sharded:read-index"],
   clients: (random, limits, common) =>
     counterClients(random, {
       ...common,
@@ -58,7 +57,6 @@ export const counter = scenarioOf({
 export const set = scenarioOf({
   name: "set",
   summary: "several clients add elements to sets",
-  holdsOn: ["single", "wal-stream:async", "raft:read-index", "sharded:read-index"],
   clients: (random, limits, common) =>
     setClients(random, { ...common, keys: limits.between(1, 2), readOneIn: limits.between(2, 8) }),
 });
@@ -67,7 +65,6 @@ export const set = scenarioOf({
 export const listAppend = scenarioOf({
   name: "list-append",
   summary: "transactions that append to lists and read them",
-  holdsOn: ["single", "wal-stream:full", "raft:read-index", "sharded:read-index"],
   clients: (random, limits, common) =>
     listAppendClients(random, {
       ...common,

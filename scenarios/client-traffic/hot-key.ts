@@ -1,4 +1,4 @@
-import { COMMON_FAULTS, defineScenario, drawCluster, drawFaults, hold, MILLISECOND, SECOND } from "../kit.ts";
+import { COMMON_FAULTS, defineScenario, drawCluster, drawFaults, MILLISECOND, SECOND, holdEverywhere } from "../kit.ts";
 import { registerClients } from "../workloads/register.ts";
 
 /**
@@ -9,7 +9,7 @@ import { registerClients } from "../workloads/register.ts";
 export const hotKey = defineScenario({
   name: "hot-key",
   summary: "clients read and write a single key without a pause, while some machines are slow or fail",
-  expectations: hold("single", "wal-stream:semi", "raft:read-index", "raft:lease", "sharded:read-index"),
+  expectations: holdEverywhere(),
 
   plan(random) {
     const limits = random("limits");

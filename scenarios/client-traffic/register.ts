@@ -1,18 +1,21 @@
-import { defineScenario, drawChaos, drawCluster, hold, MILLISECOND, registerClients, scanClients } from "../kit.ts";
+import {
+  defineScenario,
+  drawChaos,
+  drawCluster,
+  MILLISECOND,
+  registerClients,
+  scanClients,
+  holdEverywhere,
+} from "../kit.ts";
 import { compareAndSetClients } from "../workloads/compare-and-set.ts";
 import { raftModes } from "../raft/expectations.ts";
-import { asWritten, CAREFUL } from "../sharded/expectations.ts";
+import { asWritten } from "../sharded/expectations.ts";
 
 /** Clients read, overwrite, delete, compare-and-set and scan registers. Every design must at least support this. */
 export const register = defineScenario({
   name: "register",
   summary: "clients read, write, delete, compare-and-set and scan registers while machines and networks fail",
-  expectations: [
-    ["single", { kind: "holds" }],
-    ...raftModes("nonlinearizable"),
-    ...hold(...CAREFUL, "sharded:wal-stream"),
-    asWritten(10),
-  ],
+  expectations: [...holdEverywhere(), ...raftModes("nonlinearizable"), asWritten(10)],
 
   plan(random) {
     const limits = random("limits");

@@ -5,7 +5,7 @@ import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { promotionOf } from "../survey/failover-survey.ts";
 import { SURVEYED } from "../survey/survey-plan.ts";
-import { defineScenario, hold, machines, type Scenario } from "../kit.ts";
+import { defineScenario, hold, machines, type Scenario, holdEverywhere } from "../kit.ts";
 import { isReplicated } from "../survey/node-roles.ts";
 import { drawCompetingClients, PATIENCE } from "./clients.ts";
 import { drawCompetingCourse } from "./course.ts";
@@ -31,7 +31,7 @@ export function competingOperationsOf(design: SurveyedDesign, survey: DesignSurv
   return defineScenario({
     name: "competing-operations",
     summary: "operations on one key begin together at different nodes, with faults between their phases",
-    expectations: hold("raft:read-index"),
+    expectations: [...hold("raft:read-index"), ...holdEverywhere()],
     createsSteps: true,
 
     plan(random) {

@@ -1,7 +1,7 @@
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SURVEYED } from "../survey/survey-plan.ts";
-import { defineScenario, hold, machines, SECOND, type Scenario } from "../kit.ts";
+import { defineScenario, machines, SECOND, type Scenario, holdEverywhere } from "../kit.ts";
 import { drawShape, drawTransactions } from "./transactions.ts";
 
 /** Clients may fall behind their rounds by this much, because many stores take a second to detect a deadlock. */
@@ -15,7 +15,7 @@ export function contentionOf(_design: SurveyedDesign, { storage, traffic }: Desi
   return defineScenario({
     name: "contention",
     summary: "many transactions overlap on a few lists, without faults",
-    expectations: hold("single", "raft:read-index"),
+    expectations: holdEverywhere(),
     createsSteps: true,
     drawsTransactions: false,
 

@@ -1,4 +1,4 @@
-import { defineScenario, FOR_GOOD, hold, machines, MILLISECOND, SECOND } from "../kit.ts";
+import { defineScenario, FOR_GOOD, hold, machines, MILLISECOND, SECOND, holdEverywhere } from "../kit.ts";
 import type { FaultSubject, TimedFault } from "../kit.ts";
 import { scatteredWriters } from "../raft/scattered-writers.ts";
 
@@ -11,19 +11,7 @@ const ALL_NODES: FaultSubject = { role: "node", choice: 0, count: 5 };
 export const blackouts = defineScenario({
   name: "blackouts",
   summary: "all nodes lose power at once, again and again, and one may never return",
-  expectations: hold(
-    "wal-stream:async",
-    "wal-stream:semi",
-    "wal-stream:full",
-    "wal-stream:standby",
-    "wal-stream:semi:supervised",
-    "wal-stream:async:supervised",
-    "raft:read-index",
-    "sharded:read-index",
-    "sharded:wal-stream",
-    "object-store:backup",
-    "object-store:writer",
-  ),
+  expectations: [...hold("wal-stream:async"), ...holdEverywhere()],
 
   plan(random) {
     const limits = random("limits");

@@ -1,5 +1,13 @@
 import { aimAtMount } from "../../runs/faults/draw-faults.ts";
-import { defineScenario, DISK_FAULTS, drawChaos, drawCluster, hold, MILLISECOND, scanClients } from "../kit.ts";
+import {
+  defineScenario,
+  DISK_FAULTS,
+  drawChaos,
+  drawCluster,
+  MILLISECOND,
+  scanClients,
+  holdEverywhere,
+} from "../kit.ts";
 import { registerClients } from "../workloads/register.ts";
 
 /** With these limits, a level soon has several tables, and reads go to the disk. */
@@ -18,15 +26,7 @@ const ON_DISK = {
 export const brokenDisk = defineScenario({
   name: "broken-disk",
   summary: "disks flip bits, lie about fsync and lose writes; no node may serve wrong data",
-  expectations: hold(
-    "single",
-    "shared-disk:careful",
-    "wal-stream:semi",
-    "raft:read-index",
-    "sharded:read-index",
-    "object-store:backup",
-    "object-store:writer",
-  ),
+  expectations: holdEverywhere(),
 
   plan(random) {
     const limits = random("limits");

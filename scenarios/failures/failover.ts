@@ -1,4 +1,4 @@
-import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, hold, violates, withOperatorSteps } from "../kit.ts";
+import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, holdEverywhere, violates, withOperatorSteps } from "../kit.ts";
 import type { ClientPlan, RandomStream } from "../kit.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { bankClients } from "../workloads/bank.ts";
@@ -7,7 +7,7 @@ import { listAppendClients } from "../workloads/list-append.ts";
 import { registerGroups } from "../workloads/mixed.ts";
 import { setClients } from "../workloads/set.ts";
 import { raftModes } from "../raft/expectations.ts";
-import { asWritten, CAREFUL } from "../sharded/expectations.ts";
+import { asWritten } from "../sharded/expectations.ts";
 
 /** A replica that misses entries never notices, so it keeps other data than the primary. */
 const DIVERGES = violates(
@@ -33,19 +33,9 @@ export const failover = defineScenario({
   name: "failover",
   summary: "machines, networks and disks fail, and an operator promotes replicas",
   expectations: [
-    ...hold(
-      "single",
-      "shared-disk:careful",
-      "wal-stream:async",
-      "wal-stream:semi",
-      "wal-stream:full",
-      "wal-stream:semi:supervised",
-      "wal-stream:async:supervised",
-    ),
-    ...hold("wal-stream:standby", "raft:stale-reads", "object-store:backup", "object-store:writer"),
+    ...holdEverywhere(),
     ["wal-stream:async:as-written", DIVERGES],
     ...raftModes("nonlinearizable", "transaction-anomaly", "wrong-total", "lost-element", "lost-transfer"),
-    ...hold(...CAREFUL, "sharded:wal-stream"),
     asWritten(12),
   ],
 

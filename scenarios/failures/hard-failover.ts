@@ -8,6 +8,7 @@ import {
   MILLISECOND,
   SECOND,
   violates,
+  holdEverywhere,
 } from "../kit.ts";
 import type { ClientPlan, Duration, Fault, FaultSubject, RandomStream, TimedFault } from "../kit.ts";
 import { registerClients, WRITES_ALONE } from "../workloads/register.ts";
@@ -34,8 +35,8 @@ export const hardFailover = defineScenario({
   summary: "a replica lags; then the primary is deposed or lost, or all nodes lose power",
   claims: ["RA-2", "RA-9", "Q3-2", "Q3-6"],
   expectations: [
-    ...hold("wal-stream:async", "wal-stream:semi", "wal-stream:standby", "raft:read-index"),
-    ...hold("wal-stream:semi:supervised", "wal-stream:async:supervised", "object-store:writer"),
+    ...hold("wal-stream:async"),
+    ...holdEverywhere(),
     ["raft:local-reads", violates("nonlinearizable", "RA-2", 20)],
     ["raft:read-index+RF-17", violates("nonlinearizable", "RA-2", 20)],
     ["raft:as-written", violates("lost-write", "RA-9", 20, "nonlinearizable", "resurrected-value")],

@@ -9,7 +9,7 @@ import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
-import { ALL_NODES, defineScenario, drawCluster, hold, MILLISECOND } from "../kit.ts";
+import { ALL_NODES, defineScenario, drawCluster, hold, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, Fault, FaultSubject } from "../kit.ts";
 import type { PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
@@ -58,13 +58,7 @@ export function interruptedReactionsOf(design: SurveyedDesign, survey: DesignSur
   return defineScenario({
     name: "interrupted-reactions",
     summary: "a node is stopped while it reacts to the failure or return of a node",
-    expectations: hold(
-      "raft:read-index",
-      "wal-stream:semi",
-      "shared-disk:careful",
-      "sharded:read-index",
-      "object-store:writer",
-    ),
+    expectations: [...hold("raft:read-index"), ...holdEverywhere()],
     createsSteps: true,
 
     plan(random) {

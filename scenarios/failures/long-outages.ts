@@ -1,4 +1,13 @@
-import { defineScenario, dependentClients, drawCluster, hold, MILLISECOND, registerGroups, SECOND } from "../kit.ts";
+import {
+  defineScenario,
+  dependentClients,
+  drawCluster,
+  hold,
+  MILLISECOND,
+  registerGroups,
+  SECOND,
+  holdEverywhere,
+} from "../kit.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../kit.ts";
 
 const SPAN = 12 * SECOND;
@@ -13,21 +22,7 @@ const LONG_PATIENCE = 10 * SECOND;
 export const longOutages = defineScenario({
   name: "long-outages",
   summary: "machines pause or are cut off until others have taken over, and then return",
-  expectations: hold(
-    "shared-disk:careful",
-    "wal-stream:async",
-    "wal-stream:semi",
-    "wal-stream:full",
-    "wal-stream:semi:supervised",
-    "wal-stream:async:supervised",
-    "wal-stream:standby",
-    "raft:read-index",
-    "raft:lease",
-    "raft:stale-reads",
-    "sharded:read-index",
-    "object-store:backup",
-    "object-store:writer",
-  ),
+  expectations: [...hold("shared-disk:careful"), ...holdEverywhere()],
 
   plan(random) {
     const limits = random("limits");

@@ -1,15 +1,16 @@
 import { defineScenario, SECOND, type Scenario } from "../kit.ts";
+import { familyOf, type Family } from "../../topologies/families.ts";
 
-/** The scenarios in which designs send idempotent requests, each with the id prefixes of those designs. */
-const ORIGINALS: ReadonlyMap<string, readonly string[]> = new Map([
-  ["failover", ["shared-disk:", "wal-stream:"]],
-  ["double-failover", ["wal-stream:"]],
-  ["membership", ["raft:"]],
-  ["shard-chaos", ["sharded:"]],
-  ["failing-coordinator", ["sharded:"]],
-  ["add-replicas-struck", ["upgrade:"]],
-  ["upgrade-chaos", ["upgrade:"]],
-  ["upgrade-to-shards-struck", ["upgrade:"]],
+/** The scenarios in which designs send idempotent requests, each with the families of those designs. */
+const ORIGINALS: ReadonlyMap<string, readonly Family[]> = new Map([
+  ["failover", ["shared-disk", "wal-stream"]],
+  ["double-failover", ["wal-stream"]],
+  ["membership", ["raft"]],
+  ["shard-chaos", ["sharded"]],
+  ["failing-coordinator", ["sharded"]],
+  ["add-replicas-struck", ["upgrade"]],
+  ["upgrade-chaos", ["upgrade"]],
+  ["upgrade-to-shards-struck", ["upgrade"]],
 ]);
 
 export const RESENT_SCENARIOS: readonly string[] = [...ORIGINALS.keys()].map((name) => `resent-${name}`);
@@ -23,9 +24,7 @@ export function resentVariantsOf(scenario: Scenario): Scenario[] {
     defineScenario({
       name: `resent-${name}`,
       summary: `like ${name}, but idempotent requests arrive again, up to seconds later`,
-      expectations: [...expectations].filter(
-        ([id, { kind }]) => kind === "holds" && designs.some((design) => id.startsWith(design)),
-      ),
+      expectations: [...expectations].filter(([id, { kind }]) => kind === "holds" && designs.includes(familyOf(id))),
       drawsSettings: scenario.drawsSettings === true,
       plan: (random) => ({ ...scenario.plan(random), resentRequests: { copies: 2, within: 8 * SECOND } }),
     }),

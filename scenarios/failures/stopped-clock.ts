@@ -1,4 +1,4 @@
-import { defineScenario, drawCluster, drawFaultOf, hold, MILLISECOND, SECOND } from "../kit.ts";
+import { defineScenario, drawCluster, drawFaultOf, hold, MILLISECOND, SECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, Duration, RandomStream, ReadTarget } from "../kit.ts";
 import { anyOf, PRIMARY, SPREAD_KEYS, strike } from "../schedules/schedule.ts";
 
@@ -17,19 +17,7 @@ const WRITES = 24;
 export const stoppedClock = defineScenario({
   name: "stopped-clock",
   summary: "a machine is suspended for longer than every lease, and wakes with a clock that has not advanced",
-  expectations: hold(
-    "raft:lease",
-    "raft:read-index",
-    "sharded:lease",
-    "sharded:read-index",
-    "sharded:wal-stream",
-    "wal-stream:semi:supervised",
-    "wal-stream:async:supervised",
-    "wal-stream:semi",
-    "wal-stream:standby",
-    "shared-disk:careful",
-    "object-store:writer",
-  ),
+  expectations: [...hold("raft:lease"), ...holdEverywhere()],
 
   plan(random) {
     const [limits, faults] = [random("limits"), random("faults")];

@@ -3,7 +3,7 @@ import { definitionOf } from "../../runs/faults/fault-table.ts";
 import { listDrawnKinds } from "../../topologies/definition/fault-model.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { failover } from "./failover.ts";
-import { COMMON_FAULTS, defineScenario, drawFaults, hold, MILLISECOND, type Scenario } from "../kit.ts";
+import { COMMON_FAULTS, defineScenario, drawFaults, MILLISECOND, type Scenario, holdEverywhere } from "../kit.ts";
 import { withFreshKeys } from "../workloads/fresh-keys.ts";
 
 /** The least time that clients of `failover` work, if their plan has no fault that tells. */
@@ -23,15 +23,7 @@ export function toleratedFaultsOf({ faultModel }: Pick<Topology, "faultModel">):
   return defineScenario({
     name: "tolerated-faults",
     summary: "the same as failover, with the rarer faults that the design claims to tolerate",
-    expectations: hold(
-      "single",
-      "shared-disk:careful",
-      "wal-stream:semi",
-      "raft:read-index",
-      "sharded:read-index",
-      "object-store:backup",
-      "object-store:writer",
-    ),
+    expectations: holdEverywhere(),
 
     plan(random, seed) {
       const { faults = [], clients, ...plan } = failover.plan(random, seed);

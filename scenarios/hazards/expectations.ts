@@ -1,30 +1,11 @@
 import type { Expectation, FindingKind } from "../../runs/scenario.ts";
-import { hold, violates } from "../suites/expectations.ts";
-import { CAREFUL as CAREFUL_RAFT } from "../raft/expectations.ts";
-import { asWritten as shardedAsWritten, CAREFUL as CAREFUL_SHARDED } from "../sharded/expectations.ts";
+import { hold, violates, holdEverywhere } from "../suites/expectations.ts";
+import { asWritten as shardedAsWritten } from "../sharded/expectations.ts";
 
 type Expected = readonly [topology: string, expectation: Expectation];
 
 /** With this many seeds, a flaw that shows in half of all runs is missed only once in a thousand tries. */
 export const WITHIN_SEEDS = 10;
-
-/** The modes that keep their promises under every hazard. */
-const CAREFUL_MODES: readonly string[] = [
-  "single",
-  "shared-disk:careful",
-  "wal-stream:async",
-  "wal-stream:semi",
-  "wal-stream:full",
-  "wal-stream:semi:supervised",
-  "wal-stream:async:supervised",
-  "wal-stream:standby",
-  ...CAREFUL_RAFT,
-  "raft:stale-reads",
-  ...CAREFUL_SHARDED,
-  "sharded:wal-stream",
-  "object-store:backup",
-  "object-store:writer",
-];
 
 /** Expects a finding that outdated or lost values cause, and allows the others that they cause. */
 export function outdated(finding: FindingKind, claim: string): Expectation {
@@ -35,7 +16,8 @@ export function outdated(finding: FindingKind, claim: string): Expectation {
 /** Returns the expectations of a hazard for every mode. `own` overrides the expectations that all hazards share. */
 export function expectationsWith(...own: readonly Expected[]): Map<string, Expectation> {
   const shared: Expected[] = [
-    ...hold(...CAREFUL_MODES, "shared-disk:as-written", "wal-stream:async:as-written", "wal-stream:semi:as-written"),
+    ...holdEverywhere(),
+    ...hold("shared-disk:as-written", "wal-stream:async:as-written", "wal-stream:semi:as-written"),
     ["wal-stream:full:as-written", outdated("nonlinearizable", "WS-9")],
     ["raft:local-reads", violates("nonlinearizable", "RA-2", WITHIN_SEEDS)],
     ["raft:as-written", outdated("nonlinearizable", "RA-2")],

@@ -1,4 +1,5 @@
-import { defineScenario, hold, machines, MILLISECOND, registerClients, SECOND, stepOf } from "../kit.ts";
+import { defineScenario, machines, MILLISECOND, registerClients, SECOND, stepOf, holdEverywhere } from "../kit.ts";
+import { hasSafeActions } from "./scenario.ts";
 
 /** The steps of all designs. Each design ignores those that it does not have. */
 const STEPS = [
@@ -22,17 +23,7 @@ const INTERVAL = 3 * SECOND;
 export const calmSteps = defineScenario({
   name: "calm-steps",
   summary: "nothing fails; an operator carries out each step that the design has",
-  expectations: hold(
-    "shared-disk:careful",
-    "wal-stream:async",
-    "wal-stream:semi",
-    "wal-stream:semi:supervised",
-    "wal-stream:async:supervised",
-    "wal-stream:standby",
-    "raft:read-index",
-    "sharded:read-index",
-    "sharded:wal-stream",
-  ),
+  expectations: holdEverywhere(hasSafeActions),
 
   plan(random) {
     const hands = random("operator");

@@ -3,7 +3,7 @@ import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
-import { ALL_NODES, defineScenario, hold, machines, MILLISECOND, type Scenario } from "../kit.ts";
+import { ALL_NODES, defineScenario, hold, machines, MILLISECOND, type Scenario, holdEverywhere } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
 import { drawActionClients } from "./clients.ts";
 import { drawRounds } from "./rounds.ts";
@@ -24,13 +24,7 @@ export function operatorActionsOf(design: SurveyedDesign, survey: DesignSurvey):
   return defineScenario({
     name: "operator-actions",
     summary: "operators perform the design's own actions, several at once, while nodes restart and fail",
-    expectations: hold(
-      "raft:read-index",
-      "wal-stream:semi",
-      "shared-disk:careful",
-      "sharded:read-index",
-      "object-store:backup",
-    ),
+    expectations: [...hold("raft:read-index"), ...holdEverywhere(hasSafeActions)],
     needsActions: true,
     createsSteps: true,
 
@@ -63,4 +57,8 @@ export function operatorActionsOf(design: SurveyedDesign, survey: DesignSurvey):
       };
     },
   });
+}
+
+export function hasSafeActions(design: SurveyedDesign): boolean {
+  return listSafeActions(design).length > 0;
 }

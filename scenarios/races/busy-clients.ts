@@ -2,7 +2,7 @@ import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
-import { ALL_NODES, defineScenario, hold, machines, SECOND } from "../kit.ts";
+import { ALL_NODES, defineScenario, machines, SECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, RandomStream, Scenario } from "../kit.ts";
 import { strike } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
@@ -27,7 +27,7 @@ export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
   return defineScenario({
     name: "busy-clients",
     summary: "many clients read and write at the same time, while the store flushes and compacts",
-    expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index"),
+    expectations: holdEverywhere(),
     createsSteps: true,
 
     plan(random) {

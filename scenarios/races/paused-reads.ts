@@ -4,7 +4,7 @@ import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
-import { defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
+import { defineScenario, hold, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream, ReadTarget, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import { anyOf, PRIMARY, strike } from "../schedules/schedule.ts";
@@ -35,7 +35,7 @@ export function pausedReadsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
   return defineScenario({
     name: "paused-reads",
     summary: "a node pauses during reads, misses newer writes, and is asked again before it wakes",
-    expectations: hold("shared-disk:careful", "wal-stream:semi", "raft:read-index", "raft:lease"),
+    expectations: [...hold("shared-disk:careful"), ...holdEverywhere()],
     createsSteps: true,
 
     plan(random) {

@@ -3,7 +3,7 @@ import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
-import { ALL_NODES, defineScenario, hold, machines, MILLISECOND } from "../kit.ts";
+import { ALL_NODES, defineScenario, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../repeated-failovers/course.ts";
 import { ALL, PRIMARY, strike } from "../schedules/schedule.ts";
@@ -32,7 +32,7 @@ export function stalledDiskOf(design: SurveyedDesign, survey: DesignSurvey): Sce
   return defineScenario({
     name: "stalled-disk",
     summary: "disks stall while clients write and read, and the power fails before the stall ends",
-    expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index"),
+    expectations: holdEverywhere(),
     createsSteps: true,
 
     plan(random) {

@@ -3,7 +3,7 @@ import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
-import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario } from "../kit.ts";
+import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario, holdEverywhere } from "../kit.ts";
 import { failoverClients } from "./clients.ts";
 import { FailoverFaults } from "./faults.ts";
 import { drawCourse } from "./course.ts";
@@ -21,17 +21,7 @@ export function repeatedFailoversOf(design: SurveyedDesign, survey: DesignSurvey
   return defineScenario({
     name: "repeated-failovers",
     summary: "one primary after another fails, at the pace of the design's own failover",
-    expectations: hold(
-      "raft:read-index",
-      "raft:lease",
-      "wal-stream:async",
-      "wal-stream:semi",
-      "wal-stream:semi:supervised",
-      "wal-stream:async:supervised",
-      "shared-disk:careful",
-      "sharded:read-index",
-      "single",
-    ),
+    expectations: [...hold("raft:read-index"), ...holdEverywhere()],
     createsSteps: true,
 
     plan(random) {

@@ -4,7 +4,7 @@ import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
-import { defineScenario, drawCluster, hold, machines, type Plan, type Scenario } from "../kit.ts";
+import { defineScenario, drawCluster, machines, type Plan, type Scenario, holdEverywhere } from "../kit.ts";
 import { storageClients } from "./clients.ts";
 import { StorageFaults } from "./faults.ts";
 import { drawStorageCourse } from "./rounds.ts";
@@ -18,7 +18,7 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
   return defineScenario({
     name: "storage-faults",
     summary: "crashes and disk errors interrupt the calls of writes, compactions, recoveries and the first start",
-    expectations: hold("single", "shared-disk:careful", "wal-stream:semi", "raft:read-index", "object-store:backup"),
+    expectations: holdEverywhere(),
     createsSteps: true,
 
     plan(random) {

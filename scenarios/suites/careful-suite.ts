@@ -3,6 +3,8 @@ import { modeOf } from "../../topologies/definition/family.ts";
 import { isVariant } from "../../topologies/definition/variant-name.ts";
 import { scenarios } from "../catalogue.ts";
 import { RESENT_SCENARIOS } from "../failures/resent.ts";
+import { CAREFUL_DESIGNS } from "../../topologies/families.ts";
+import { sampledModes } from "./sampled-modes.ts";
 
 /** The seeds of the whole suite. */
 const SEEDS = 100_000;
@@ -14,12 +16,8 @@ const SEEDS = 100_000;
 const SHARES: ReadonlyMap<string, number> = new Map([
   ["single", 150],
   ["shared-disk:careful", 40],
-  ["wal-stream:async", 100],
-  ["wal-stream:semi", 100],
-  ["wal-stream:full", 100],
   ["wal-stream:semi:supervised", 40],
   ["wal-stream:async:supervised", 40],
-  ["wal-stream:standby", 100],
   ["raft:read-index", 40],
   ["raft:lease", 40],
   ["raft:leader", 40],
@@ -27,8 +25,6 @@ const SHARES: ReadonlyMap<string, number> = new Map([
   ["sharded:read-index", 15],
   ["sharded:lease", 15],
   ["sharded:wal-stream", 20],
-  ["object-store:backup", 100],
-  ["object-store:writer", 100],
   ["upgrade:single", 20],
   ["upgrade:async", 30],
   ["upgrade:semi", 30],
@@ -40,6 +36,10 @@ const SHARES: ReadonlyMap<string, number> = new Map([
   ["raft:read-index+standbys=1+leaders=node-2", 15],
   ["sharded:read-index+leaders=node-2", 5],
 ]);
+
+/** The share of a careful mode that {@link SHARES} does not list. */
+const DEFAULT_SHARE = 100;
+const MODES = new Set([...CAREFUL_DESIGNS.map(({ id }) => id), ...SHARES.keys()]);
 
 /** Scenarios with random faults and short runs. */
 const SHORT = [
@@ -125,9 +125,11 @@ function sharesOf(scenario: string, factor: number): SuiteEntry[] {
   const expectations = scenarios.get(scenario)?.expectations;
   // A name without a scenario is reported when the suite's modes are listed.
   if (expectations === undefined) return [{ scenario, seeds: 0 }];
-  return [...SHARES].flatMap(([topology, share]) => {
+  const sampled = sampledModes(scenario);
+  return [...MODES].flatMap((topology) => {
+    const share = SHARES.get(topology) ?? DEFAULT_SHARE;
     const expectation = expectations.get(modeOf(topology));
-    if (expectation?.kind !== "holds") return [];
+    if (expectation?.kind !== "holds" || !sampled.includes(modeOf(topology))) return [];
     // A scenario names only modes, and a variant has the promises of its mode.
     return { scenario, topologies: [topology], seeds: share * factor, ...(isVariant(topology) && { expectation }) };
   });

@@ -32,6 +32,8 @@ import { CAREFUL } from "../wal-stream/expectations.ts";
 import { REPLICA_COUNTS, readScalingOf } from "../wal-stream/read-scaling.ts";
 import { COST_PROFILES, replicationCostOn } from "../wal-stream/replication-cost.ts";
 import { walStreamTables } from "../wal-stream/tables.ts";
+import { familyOf } from "../../topologies/families.ts";
+import { sampledModes } from "./sampled-modes.ts";
 
 const cases = suiteCases();
 
@@ -50,25 +52,10 @@ const ci: Suite = {
     { scenario: "list-append", seeds: 2 },
     { scenario: "ycsb", seeds: 20 },
     { scenario: "hot-key", topologies: ["single"], seeds: 100 },
-    {
-      scenario: "hot-key",
-      topologies: ["wal-stream:semi", "raft:read-index", "raft:lease", "sharded:read-index"],
-      seeds: 4,
-    },
+    { scenario: "hot-key", topologies: besidesSingle("hot-key"), seeds: 4 },
     { scenario: "steady-load", seeds: 1 },
     { scenario: "broken-disk", topologies: ["single"], seeds: 100 },
-    {
-      scenario: "broken-disk",
-      topologies: [
-        "shared-disk:careful",
-        "wal-stream:semi",
-        "raft:read-index",
-        "sharded:read-index",
-        "object-store:backup",
-        "object-store:writer",
-      ],
-      seeds: 10,
-    },
+    { scenario: "broken-disk", topologies: besidesSingle("broken-disk"), seeds: 10 },
     { scenario: "failover", seeds: 6 },
     {
       scenario: "ranked-failover",
@@ -205,10 +192,14 @@ function withCarefulModes(entries: readonly SuiteEntry[]): SuiteEntry[] {
   const others = careful.entries.filter(
     ({ scenario, topologies = [] }) => !named.has(scenario) || topologies.some(isVariant),
   );
-  return [...entries, ...others.map((entry) => ({ ...entry, seeds: NIGHTLY_SEEDS }))];
+  return [...withEnoughSeeds(entries), ...others.map((entry) => ({ ...entry, seeds: NIGHTLY_SEEDS }))];
 }
 
-/** Runs scenarios on every topology for which they have an expectation; see {@link withEnoughSeeds}. */
+function besidesSingle(scenario: string): string[] {
+  return sampledModes(scenario).filter((mode) => mode !== "single");
+}
+
+/** Runs scenarios on their sampled modes; see {@link withEnoughSeeds}. */
 function everyMode(all: readonly Scenario[], seeds: number): SuiteEntry[] {
   return withEnoughSeeds(all.map(({ name }) => ({ scenario: name, seeds })));
 }
@@ -219,7 +210,7 @@ function withEnoughSeeds(entries: readonly SuiteEntry[]): SuiteEntry[] {
     const expectations = scenarios.get(entry.scenario)?.expectations;
     // A name without a scenario is reported when the suite's modes are listed.
     if (expectations === undefined) return [entry];
-    return (entry.topologies ?? [...expectations.keys()]).map((topology) => {
+    return (entry.topologies ?? sampledModes(entry.scenario)).map((topology) => {
       const expectation = expectations.get(topology);
       const min = expectation?.kind === "violates" ? expectation.withinSeeds : 0;
       return { ...entry, topologies: [topology], seeds: Math.max(entry.seeds, min) };
@@ -261,7 +252,7 @@ const walStream: Suite = {
       // Leave out the expectations for Raft, which belong to its own suite.
       ...walStreamScenarios.map(({ name, expectations }) => ({
         scenario: name,
-        topologies: [...expectations.keys()].filter((topology) => !topology.startsWith("raft:")),
+        topologies: [...expectations.keys()].filter((topology) => familyOf(topology) !== "raft"),
         seeds: readScaling.has(name) ? 6 : 20,
       })),
       { scenario: "failover", topologies: CAREFUL, seeds: 30 },
@@ -312,7 +303,7 @@ const raft: Suite = {
         ),
         20,
         // Leave out the sharded cluster, which has its own suite.
-      ).filter(({ topologies = [] }) => !topologies.some((topology) => topology.startsWith("sharded:"))),
+      ).filter(({ topologies = [] }) => !topologies.some((topology) => familyOf(topology) === "sharded")),
       ...everyMode(writeScaling, 4),
       ...COST_PROFILES.map((profile) => ({
         scenario: replicationCostOn(profile),

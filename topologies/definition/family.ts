@@ -8,6 +8,10 @@ export interface DesignFamily<Name extends string = string> {
   readonly modes: readonly Topology[];
   /** The mode that the family's name stands for on the command line. */
   readonly defaultMode?: Topology;
+  /** The modes that are known to break their promises. General scenarios expect all others to hold. Default none. */
+  readonly flawed?: readonly Topology[];
+  /** Whether the modes only lead from one design to another, so that only scenarios about that step test them. */
+  readonly isTransition?: boolean;
   /** The modes that the playground offers. It starts with the first. Default none. */
   readonly playground?: readonly Topology[];
 }

@@ -6,4 +6,5 @@ export const raftFamily = {
   modes: [raftReadIndex, raftLease, raftLeader, raftStaleReads, raftLocalReads, raftAsWritten],
   defaultMode: raftReadIndex,
   playground: [raftReadIndex, raftLease, raftLeader, raftAsWritten],
+  flawed: [raftLocalReads, raftAsWritten],
 } as const satisfies DesignFamily;

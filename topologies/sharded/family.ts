@@ -7,4 +7,5 @@ export const shardedFamily = {
   modes: [shardedReadIndex, shardedLease, shardedWalStream, shardedAsWritten],
   defaultMode: shardedReadIndex,
   playground: [shardedReadIndex, shardedAsWritten],
+  flawed: [shardedAsWritten],
 } as const satisfies DesignFamily;

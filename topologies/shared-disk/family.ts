@@ -7,4 +7,5 @@ export const sharedDiskFamily = {
   modes: [sharedDiskAsWritten, sharedDiskCareful],
   defaultMode: sharedDiskCareful,
   playground: [sharedDiskCareful, sharedDiskAsWritten],
+  flawed: [sharedDiskAsWritten],
 } as const satisfies DesignFamily;

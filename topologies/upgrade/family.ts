@@ -6,4 +6,5 @@ import { raftToSharded } from "./raft-to-sharded.ts";
 export const upgradeFamily = {
   name: "upgrade",
   modes: [singleToWalStream, asyncToRaft, semiToRaft, raftToSharded],
+  isTransition: true,
 } as const satisfies DesignFamily;

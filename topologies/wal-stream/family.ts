@@ -34,4 +34,5 @@ export const walStreamFamily = {
     walStreamAsWritten,
     walStreamSemiAsWritten,
   ],
+  flawed: [walStreamAsWritten, walStreamSemiAsWritten, walStreamFullAsWritten],
 } as const satisfies DesignFamily;
