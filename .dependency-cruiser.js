@@ -56,12 +56,11 @@ const PROGRAM_PARTS = ["files", "region", "crash", "process", "node", "wasi", "g
 /** The files in topologies/ that put a design together from its protocol code and its checks. */
 const DESIGN_DEFINITIONS = [
   "index",
-  "single/single",
-  "object-store/object-store",
-  "shared-disk/shared-disk",
-  "wal-stream/(wal-stream|as-written/as-written|standby/standby|supervised/supervised)",
-  "raft/(raft|operator)",
-  "sharded/(sharded|operator|wal-stream/sharded-wal-stream)",
+  // In each folder, the file with the name of the folder.
+  "([^/]+)/\\2",
+  "wal-stream/(as-written/as-written|standby/standby|supervised/supervised)",
+  "raft/operator",
+  "sharded/(operator|wal-stream/sharded-wal-stream)",
   "upgrade/(single-to-wal-stream|wal-stream-to-raft|raft-to-sharded)",
 ];
 

@@ -17,13 +17,14 @@ import { fitToSurvey } from "../scenarios/fitted.ts";
 import { hasApplicationNodes, isRealCluster, isReplicated } from "../scenarios/survey/node-roles.ts";
 import { hasSafeActions } from "../scenarios/operator-actions/scenario.ts";
 import { modeOf } from "../topologies/definition/family.ts";
-import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import { total } from "../runs/results/tested.ts";
 import type { TrafficSurvey } from "../scenarios/survey/traffic-survey.ts";
 import { drawItems, listDueItems, placeRun, selectItems, type HuntPart } from "./hunt-part.ts";
 import { countWork } from "./plan-work.ts";
 import { ProgramRuns, type ScenarioShare, type ScheduledRun, type WeightedScenario } from "./program-runs.ts";
+import { storesData } from "../topologies/blocks/services.ts";
+import { boundsLossUnlessDelayed } from "../scenarios/failures/restored-backup.ts";
 
 /**
  * Why a scenario cannot test a design.
@@ -124,14 +125,14 @@ const TURNS: TurnTable = {
     failover: 10,
     fixedRoles: 10,
     oneNode: 20,
-    isFor: ({ promises }) => promises.some((each) => each.property === "loss-bounded" && each.unless === "delayed"),
+    isFor: boundsLossUnlessDelayed,
   },
   // No other scenario keeps one of two nodes away until the other has deleted old objects from the store.
   "absent-writer": {
     failover: 40,
     fixedRoles: 0,
     oneNode: 0,
-    isFor: (design, { nodes }) => nodes === 2 && usesObjectStore(design),
+    isFor: ({ services = [] }, { nodes }) => nodes === 2 && services.some(storesData),
   },
 };
 

@@ -31,7 +31,7 @@ export function findShortfall(entry: HazardEntry, hazard: Hazard, isSafe: boolea
   if (metric("machines")?.p50 === 1) return "no-replica";
   // A single run may have two answering nodes only because the primary has changed.
   if (isSafe && (metric("reading-nodes")?.p50 ?? Infinity) < 2) return "no-reads";
-  return hazard.replacesFiles === true && metric("files-replaced")?.shown === 0 ? "untested" : undefined;
+  return hazard.fileChange !== undefined && metric("files-replaced")?.shown === 0 ? "untested" : undefined;
 }
 
 function findShortfallOfLoss(

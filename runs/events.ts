@@ -4,15 +4,10 @@ import type { DiskEvent } from "../sim/fs/disk-events.ts";
 import type { MachineEvent } from "../sim/machine.ts";
 import type { NetworkTraceEvent } from "../sim/network/network-events.ts";
 import type { BlockEvent, CommonEvent } from "../topologies/definition/events.ts";
-import type { ObjectStoreEvent } from "../topologies/object-store/events.ts";
-import type { RaftEvent } from "../topologies/raft/events.ts";
 import type { ReplicationEvent } from "../topologies/replication/events.ts";
 import type { ScopeLabel } from "../topologies/serving/scoped-host.ts";
-import type { CommandEvent, ShardedEvent } from "../topologies/sharded/events.ts";
-import type { SharedDiskEvent } from "../topologies/shared-disk/events.ts";
 import type { StoredKind } from "../topologies/operations/stored-values.ts";
-import type { UpgradeEvent } from "../topologies/upgrade/events.ts";
-import type { WalStreamEvent } from "../topologies/wal-stream/events.ts";
+import type { FamilyEvent } from "../topologies/families.ts";
 
 /** If `op` is "custom", `call` has the name, the key and the arguments of an operation of a user's workload. */
 type Call = Readonly<{ process: number; op: string; key: string | undefined; call?: string | undefined }>;
@@ -48,17 +43,7 @@ export type HarnessEvent = Events<{
   decided: { decision: string; outcome: string; command?: string; index?: number; keys?: string; grants?: string };
 }>;
 
-type DesignEvent =
-  | CommonEvent
-  | BlockEvent
-  | ReplicationEvent
-  | SharedDiskEvent
-  | WalStreamEvent
-  | RaftEvent
-  | ShardedEvent
-  | CommandEvent
-  | ObjectStoreEvent
-  | UpgradeEvent;
+type DesignEvent = CommonEvent | BlockEvent | ReplicationEvent | FamilyEvent;
 
 /** A node adds to its events which of its databases, groups or parts they come from. */
 type WithOrigin<Event> = Event extends unknown

@@ -1,23 +1,18 @@
 import { ENGINE_MARKS } from "../engine/marks.ts";
 import { MARK_REACHED, type Mark } from "../host/mark.ts";
 import type { TraceEvent } from "../host/trace.ts";
-import { BACKUP_MARKS, WRITER_MARKS } from "../topologies/object-store/marks.ts";
-import { RAFT_MARKS } from "../topologies/raft/core/marks.ts";
-import { SHARDED_MARKS } from "../topologies/sharded/marks.ts";
-import { SHARED_DISK_MARKS } from "../topologies/shared-disk/marks.ts";
-import { WAL_STREAM_MARKS } from "../topologies/wal-stream/marks.ts";
 import { isEvent } from "./events.ts";
+import { FAMILIES } from "../topologies/families.ts";
 
 /** Every declared mark. One that no run reaches is here too, even if its module is never loaded. */
 export const MARKS: readonly Mark[] = [
-  ENGINE_MARKS,
-  SHARED_DISK_MARKS,
-  WAL_STREAM_MARKS,
-  RAFT_MARKS,
-  SHARDED_MARKS,
-  // The two modes share some marks, which must appear only once.
-  { ...BACKUP_MARKS, ...WRITER_MARKS },
-].flatMap((marks): Mark[] => Object.values(marks));
+  ...new Set(
+    [
+      ENGINE_MARKS,
+      ...FAMILIES.flatMap(({ modes, coveragePoints }) => modes.map((mode) => coveragePoints?.(mode) ?? {})),
+    ].flatMap((marks): Mark[] => Object.values(marks)),
+  ),
+];
 
 /** The kinds of events that show marks. */
 export const MARKED_KINDS: readonly string[] = [...new Set(MARKS.map(({ event }) => event.kind))];

@@ -2,6 +2,8 @@ import type { Message } from "../host/text/message.ts";
 import type { Harm } from "../runs/judge/data-outcome.ts";
 import type { FindingKind } from "../runs/scenario.ts";
 import { MECHANISMS, type Mechanism } from "./bugs/mechanisms.ts";
+import { findFamily } from "../topologies/families.ts";
+import { modeOf } from "../topologies/definition/family.ts";
 
 /** A change of the design that may prevent what went wrong, and the mode that has it. */
 export interface Repair {
@@ -143,18 +145,15 @@ const WITHIN_DESIGN: readonly Rule[] = [
   { of: ["sharded:as-written"], advice: "routes-and-confirm", topology: "sharded:read-index" },
 ];
 
-/** The mode that promises to prevent every harm, for each design. An upgrade and a user's design have none. */
-const STRONGEST: ReadonlyMap<string, string> = new Map([
-  ["single", "raft:read-index"],
-  ["shared-disk", "raft:read-index"],
-  ["wal-stream", "raft:read-index"],
-  ["object-store", "raft:read-index"],
-  ["raft", "raft:read-index"],
-  ["sharded", "sharded:read-index"],
-]);
+/** Returns the mode that promises to prevent every harm. An upgrade and a user's design have none. */
+function strongestFor(mode: string): string | undefined {
+  const family = findFamily(mode);
+  if (family === undefined || family.isTransition === true) return undefined;
+  return family.name === "sharded" ? "sharded:read-index" : "raft:read-index";
+}
 
 /**
- * For each harm: the advice that describes how the mode in STRONGEST prevents it. The advice that fits the cause is
+ * For each harm: the advice that describes how the strongest mode prevents it. The advice that fits the cause is
  * chosen.
  */
 const STRONGEST_ADVICE: Partial<Record<Harm, readonly string[]>> = {
@@ -172,8 +171,7 @@ const SWITCHES: ReadonlyMap<string, string> = new Map([
 ]);
 
 /** Names the mechanism that a switch takes away from its mode, or else the switch. */
-function withoutSwitches(switches: readonly string[]): Message {
-  const name = switches.join("+");
+function withoutSwitches(name: string): Message {
   const all: readonly Mechanism[] = Object.values(MECHANISMS).flat();
   const id = SWITCHES.get(name) ?? all.find(({ bugs }) => bugs.includes(name))?.id;
   return id === undefined
@@ -183,7 +181,7 @@ function withoutSwitches(switches: readonly string[]): Message {
 
 /** Returns the repairs to try, the smallest change first. Only running the plan again shows which of them cures. */
 export function repairsFor(mode: string, { finding, harm, isReplicaRead = false, cause }: Trouble): Repair[] {
-  const [base = "", ...switches] = mode.split("+");
+  const base = modeOf(mode);
   const fits = (advice: string): boolean =>
     CURES[advice]?.some((kind) => (kind === "shown-early" ? cause?.isShownEarly : kind === cause?.kind)) === true;
   const repair = (advice: string, topology: string): Repair => ({
@@ -208,17 +206,17 @@ export function repairsFor(mode: string, { finding, harm, isReplicaRead = false,
     // Otherwise suggest the general repair, because the switches may already add the specific mitigation.
     repairs.push(
       general === undefined
-        ? { message: withoutSwitches(switches), topology: base }
+        ? { message: withoutSwitches(mode.slice(base.length + 1)), topology: base }
         : repair(general.advice, general.topology),
     );
   } else {
     const rule = special ?? (finding === undefined ? undefined : general);
     if (rule !== undefined) repairs.push(repair(rule.advice, rule.topology));
   }
-  const [design = ""] = base.split(":");
-  const [strongest, advice] = [STRONGEST.get(design), harm && STRONGEST_ADVICE[harm]];
+  const [strongest, advice] = [strongestFor(mode), harm && STRONGEST_ADVICE[harm]];
   // A careful mode that breaks its own promise has a bug, which is no reason to change the design.
-  if (finding !== undefined && general === undefined && strongest?.startsWith(design) !== true) return repairs;
+  if (finding !== undefined && general === undefined && findFamily(mode) !== findFamily(strongest ?? ""))
+    return repairs;
   const isNew = strongest !== mode && repairs.every(({ topology }) => topology !== strongest);
   return strongest !== undefined && advice !== undefined && isNew
     ? [...repairs, repair(advice.find(fits) ?? "careful", strongest)]

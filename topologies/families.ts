@@ -1,5 +1,5 @@
 /** The built-in designs. This is the only place in which a design is registered. */
-import { modeOf, type DesignFamily } from "./definition/family.ts";
+import { modeOf, type DesignFamily, type Colour } from "./definition/family.ts";
 import type { Topology } from "./definition/topology.ts";
 import { singleFamily } from "./single/family.ts";
 import { sharedDiskFamily } from "./shared-disk/family.ts";
@@ -8,6 +8,12 @@ import { raftFamily } from "./raft/family.ts";
 import { shardedFamily } from "./sharded/family.ts";
 import { objectStoreFamily } from "./object-store/family.ts";
 import { upgradeFamily } from "./upgrade/family.ts";
+import type { SharedDiskEvent } from "./shared-disk/events.ts";
+import type { WalStreamEvent } from "./wal-stream/events.ts";
+import type { RaftEvent } from "./raft/events.ts";
+import type { ShardedEvent, CommandEvent } from "./sharded/events.ts";
+import type { ObjectStoreEvent } from "./object-store/events.ts";
+import type { UpgradeEvent } from "./upgrade/events.ts";
 
 const REGISTERED = [
   singleFamily,
@@ -18,6 +24,19 @@ const REGISTERED = [
   objectStoreFamily,
   upgradeFamily,
 ] as const;
+
+/** The events that the designs declare in their `events.ts`. */
+export type FamilyEvent =
+  | SharedDiskEvent
+  | WalStreamEvent
+  | RaftEvent
+  | ShardedEvent
+  | CommandEvent
+  | ObjectStoreEvent
+  | UpgradeEvent;
+
+/** The headings in the table of hazards. */
+export type ComparedGroup = Extract<(typeof REGISTERED)[number], { compared: unknown }>["compared"][number]["group"];
 
 export type BuiltInFamily = (typeof REGISTERED)[number]["name"];
 
@@ -47,4 +66,8 @@ export function findFamily(topology: string): DesignFamily<BuiltInFamily> | unde
 /** Returns "raft" for "raft:lease"; "other" for a user's design, and for a stored report's mode that no longer exists. */
 export function familyOf(topology: string): Family {
   return findFamily(topology)?.name ?? "other";
+}
+
+export function colourOf(topology: string): Colour {
+  return findFamily(topology)?.colour ?? "olive";
 }

@@ -11,17 +11,13 @@ import { plantFlaw } from "../protocols/plant-flaw.ts";
 import type { Protocol, ProtocolFlaw } from "../protocols/protocol.ts";
 import { PROTOCOLS } from "../protocols/protocols.ts";
 import type { SearchJob } from "./searcher.ts";
+import { sampledModes } from "../../scenarios/suites/sampled-modes.ts";
 
 /** The main modes of each design. */
 const BUILT_IN_DESIGNS = [
-  "shared-disk:careful",
-  "wal-stream:semi",
+  ...sampledModes("dense-faults"),
   // Only an asynchronous primary applies changes that it may have to undo.
   "wal-stream:async",
-  "raft:read-index",
-  "sharded:read-index",
-  "object-store:writer",
-  "object-store:backup",
 ];
 
 export interface Target {

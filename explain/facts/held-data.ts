@@ -22,7 +22,7 @@ export interface HeldState {
   values: ContentValue | undefined;
   /** The whole entries of `openLog`, as the running node sees them. Undefined ones were dropped or cut off. */
   log: (ContentValue | undefined)[] | undefined;
-  /** The keys of a coordinator or an object store. An undefined value was left out of the recording. */
+  /** The keys of a service. An undefined value was left out of the recording. */
   readonly items: Map<string, ContentValue | undefined>;
   /** By their paths. */
   readonly files: Map<string, HeldFile>;

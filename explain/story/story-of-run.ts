@@ -37,7 +37,7 @@ import type { ToldRun } from "./told-run.ts";
 import { recallRerunsOf } from "../experiments/rerun-results.ts";
 import { createReruns, type RerunOptions } from "../experiments/reruns.ts";
 import { hasStrictFileLoss, tryExt4, toRemedy, tryRemedy } from "./reruns/try-remedy.ts";
-import type { HazardId } from "../../scenarios/hazards/all.ts";
+import type { FileChange } from "../../scenarios/hazards/all.ts";
 
 /** A run whose whole trace was kept. */
 export interface TracedRun {
@@ -75,8 +75,12 @@ export async function storyOfRun(
   }
   const story = await (chosen === HAZARD_TOPIC ? tellHazard(run, traced, runner) : tell(run, traced, chosen, runner));
   if (story === undefined) return undefined;
-  const hazard = hazardOf(traced.plan)?.id;
-  const told = addOwnFiles(run, hazard === "manifest" ? nameOldManifest(run, story) : story, hazard);
+  const hazard = hazardOf(traced.plan);
+  const told = addOwnFiles(
+    run,
+    hazard?.fileChange === "manifest" ? nameOldManifest(run, story) : story,
+    hazard?.fileChange,
+  );
   // Whoever debugs another run, or a design of their own, needs the numbers that the messages and logs have.
   const isOfCell = hazard !== undefined && !run.isOwn && (story.safe || story.harm !== undefined);
   const ranks = isOfCell && { epochs: listEpochs(run.trace.records) };
@@ -89,7 +93,7 @@ async function tellHazard(run: ToldRun, traced: TracedRun, runner: RerunOptions)
   const hazard = hazardOf(plan);
   const added = hazard && findAddedHarm(report, hazard);
   const hasOnlyLag = hazard !== undefined && added === undefined && report.data.harms.length > 0;
-  const harmless = hasOnlyLag ? await tellProtection(run, { hazard: hazard.id, isBesideLag: true }) : undefined;
+  const harmless = hasOnlyLag ? await tellProtection(run, { hazard, isBesideLag: true }) : undefined;
   if (harmless !== undefined) return { ...harmless, isBesideLag: true, isOfHazard: true };
   // In the hazards that take the primary away, the last fault does so.
   const hazardFault = hazard?.reads === "primary" ? run.faults.at(-1) : undefined;
@@ -108,7 +112,7 @@ async function tell(
   const named = chosen ?? report.data.harms[0]?.evidence.finding;
   const finding = named && run.isOwn ? findFirstDamage(report, named) : named;
   if (finding === undefined)
-    return report.data.state === "safe" ? tellProtection(run, { hazard: hazardOf(plan)?.id }) : undefined;
+    return report.data.state === "safe" ? tellProtection(run, { hazard: hazardOf(plan) }) : undefined;
   const harm = harmShownBy(report, finding);
   const proven = withEvidence(finding, harm);
   const settings = listDrawnSettings(plan, topology);
@@ -218,8 +222,8 @@ function listRefusedFeatures({ trace, operations }: ToldRun): Pick<Story, "refus
  * Two hazards are named after files that nodes share. If each node has its own files, this adds a sentence that says
  * so. Without it, a reader would look for a manifest or a compaction behind a read that is stale for another reason.
  */
-function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undefined): Story {
-  if (hazard !== "manifest" && hazard !== "compaction") return story;
+function addOwnFiles(run: ToldRun, story: Story, change: FileChange | undefined): Story {
+  if (change === undefined) return story;
   const kind = story.harm?.harm === "stale-reads" && story.cause?.isShownEarly !== true ? story.cause?.kind : undefined;
   const lags = kind === "read-without" || kind === "read-unapplied";
   const { nodes } = run.machines;
@@ -227,5 +231,5 @@ function addOwnFiles(run: ToldRun, story: Story, hazard: HazardId | undefined): 
   const syncs = run.trace.records.filter((each) => is(each, "file-synced") && each.data.path.includes("MANIFEST"));
   const haveOwn = nodes.length > 1 && nodes.every((node) => syncs.some(({ host }) => host === node));
   if (!(lags || story.safe) || !haveOwn) return story;
-  return { ...story, facts: [{ kind: "own-files", hazard }, ...(story.facts ?? [])] };
+  return { ...story, facts: [{ kind: "own-files", hazard: change }, ...(story.facts ?? [])] };
 }

@@ -8,6 +8,7 @@ import type { IndexedRun } from "./indexed-run.ts";
 import type { Transmission } from "./transmissions.ts";
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { isService } from "../facts/traffic.ts";
+import { storesData } from "../../topologies/blocks/services.ts";
 
 /** A person reads this many rows, including those for gaps. */
 export const MAX_STORY_ROWS = 40;
@@ -117,7 +118,7 @@ function findDisputedKeys(run: IndexedRun, causes: readonly number[]): unknown[]
   const deleted = new Set<unknown>();
   const reused = new Set<unknown>();
   for (const { host, data } of run.records.slice(0, Math.max(...run.steps.keys()))) {
-    if (host !== "object-store" || !isEvent(data, "key-stored")) continue;
+    if (!storesData(host) || !isEvent(data, "key-stored")) continue;
     if (data.value === NOTHING) deleted.add(data.key);
     else if (deleted.has(data.key)) reused.add(data.key);
   }

@@ -2,6 +2,10 @@
 
 import type { Deed } from "../playground/session.ts";
 import type { ChallengeId } from "./challenge.ts";
+import { singleFamily } from "../../topologies/single/family.ts";
+import { walStreamFamily } from "../../topologies/wal-stream/family.ts";
+import { raftFamily } from "../../topologies/raft/family.ts";
+import { shardedFamily } from "../../topologies/sharded/family.ts";
 
 export type SolutionStep = Deed | { readonly kind: "wait"; readonly seconds: number };
 
@@ -42,19 +46,19 @@ const forced = [
 const flushed = [write, operate("flush", "primary")];
 const replaced = [on("off", "node-1"), operate("promote", "node-2")];
 
-/** For each challenge, pairs of a pattern for modes and an entry. The first matching pattern wins. */
-type Table<Entry> = Readonly<Record<ChallengeId, readonly (readonly [RegExp, Entry])[]>>;
+/** For each challenge, pairs of modes and their entry. */
+type Table<Entry> = Readonly<Record<ChallengeId, readonly (readonly [readonly string[], Entry])[]>>;
 
 const SOLUTIONS: Table<Solution> = {
   "lose-write": [
-    [/^wal-stream:async$/, { idea: "unsent", steps: [on("isolate", "node-1"), write, ...replaced] }],
+    [["wal-stream:async"], { idea: "unsent", steps: [on("isolate", "node-1"), write, ...replaced] }],
     [
-      /^raft:as-written$/,
+      ["raft:as-written"],
       { idea: "uncommitted", steps: [write, wait(1), on("isolate", "node-1"), write], needsPause: true },
     ],
-    [/^wal-stream:semi(:as-written)?$/, { idea: "forced", steps: forced }],
+    [["wal-stream:semi", "wal-stream:semi:as-written"], { idea: "forced", steps: forced }],
     [
-      /^sharded:as-written$/,
+      ["sharded:as-written"],
       {
         idea: "moved",
         steps: [write, { ...write, key: "y" }, { ...write, key: "z" }, operate("move-shard", "node-1")],
@@ -63,25 +67,34 @@ const SOLUTIONS: Table<Solution> = {
   ],
   "stale-read": [
     [
-      /^(wal-stream:(async|async:supervised|async:as-written|semi|semi:supervised|semi:as-written)|(raft|sharded):as-written)$/,
+      [
+        "raft:as-written",
+        "sharded:as-written",
+        "wal-stream:async",
+        "wal-stream:async:as-written",
+        "wal-stream:async:supervised",
+        "wal-stream:semi",
+        "wal-stream:semi:as-written",
+        "wal-stream:semi:supervised",
+      ],
       { idea: "cut-off", steps: [write, on("isolate", "node-3"), write, read("node-3")] },
     ],
-    [/^shared-disk:as-written$/, { idea: "unflushed", steps: [write, read("replica-1")] }],
+    [["shared-disk:as-written"], { idea: "unflushed", steps: [write, read("replica-1")] }],
   ],
   "two-leaders": [
     [
-      /^wal-stream:(async|semi|full|semi:as-written)$/,
+      ["wal-stream:async", "wal-stream:full", "wal-stream:semi", "wal-stream:semi:as-written"],
       { idea: "unaware", steps: [on("isolate", "node-1"), operate("promote", "node-2")] },
     ],
     [
-      /^wal-stream:semi:supervised$/,
+      ["wal-stream:semi:supervised"],
       { idea: "returning", steps: [...replaced, wait(4), on("isolate", "node-1"), on("on", "node-1")] },
     ],
-    [/^shared-disk:careful$/, { idea: "unaware", steps: [on("isolate", "primary"), operate("promote", "replica-1")] }],
+    [["shared-disk:careful"], { idea: "unaware", steps: [on("isolate", "primary"), operate("promote", "replica-1")] }],
   ],
   "failed-read": [
     [
-      /^shared-disk:as-written$/,
+      ["shared-disk:as-written"],
       {
         idea: "compacted",
         steps: [...flushed, ...flushed, read("replica-1"), operate("compact", "primary"), read("replica-1")],
@@ -90,32 +103,36 @@ const SOLUTIONS: Table<Solution> = {
   ],
 };
 
+const WITH_OWN_FILES = [singleFamily, walStreamFamily, raftFamily, shardedFamily].flatMap(({ modes }) =>
+  modes.map(({ id }) => id),
+);
+
 const GUARDS: Table<Guard> = {
   "lose-write": [
-    [/^single$/, "log"],
-    [/^shared-disk:careful$/, "epochs"],
-    [/^wal-stream:full$/, "all"],
-    [/^(raft:(read-index|lease|leader)|sharded:read-index)$/, "majority"],
+    [["single"], "log"],
+    [["shared-disk:careful"], "epochs"],
+    [["wal-stream:full"], "all"],
+    [["raft:leader", "raft:lease", "raft:read-index", "sharded:read-index"], "majority"],
   ],
   "stale-read": [
-    [/^single$/, "alone"],
-    [/^(raft:(read-index|lease)|sharded:read-index)$/, "confirmed"],
+    [["single"], "alone"],
+    [["raft:lease", "raft:read-index", "sharded:read-index"], "confirmed"],
   ],
   "two-leaders": [
-    [/^single$/, "alone"],
-    [/^wal-stream:async:as-written$/, "fixed"],
+    [["single"], "alone"],
+    [["wal-stream:async:as-written"], "fixed"],
   ],
   "failed-read": [
-    [/^shared-disk:careful$/, "leases"],
-    [/^(single|(wal-stream|raft|sharded):[a-z:-]+)$/, "own-files"],
+    [["shared-disk:careful"], "leases"],
+    [WITH_OWN_FILES, "own-files"],
   ],
 };
 
 export function solutionOf(challenge: ChallengeId, mode: string): Solution | undefined {
-  return SOLUTIONS[challenge].find(([modes]) => modes.test(mode))?.[1];
+  return SOLUTIONS[challenge].find(([modes]) => modes.includes(mode))?.[1];
 }
 
 /** A mode with neither a solution nor a guard may be beaten with luck or exact timing. */
 export function guardOf(challenge: ChallengeId, mode: string): Guard | undefined {
-  return GUARDS[challenge].find(([modes]) => modes.test(mode))?.[1];
+  return GUARDS[challenge].find(([modes]) => modes.includes(mode))?.[1];
 }

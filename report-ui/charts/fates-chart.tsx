@@ -11,6 +11,7 @@ import {
   totalLossText,
   type FateHazard,
   type FateRow,
+  PRIMARY_FATES,
 } from "../../report/charts/fates.ts";
 import { hasLoss, RECORDED_SPAN, WRITE_FATES, type WriteFate } from "../../report/charts/last-writes.ts";
 import type { HazardEntry } from "../../report/hazard-table.ts";
@@ -66,8 +67,8 @@ export function FatesChart({ entries, modes, picked }: ChartSelection & { readon
       legend={fates.map((fate) => ({ mark: <FateShape fate={fate} />, text: page.say(`chart-fate-${fate}`) }))}
       notes={[
         hazardSummary(hazard, language),
-        hazard !== "crash" && page.say("chart-fates-disk-cut"),
-        hazard !== "disk-lost" && page.say("chart-fates-disk-survives"),
+        PRIMARY_FATES[hazard].how === "cut" && page.say("chart-fates-disk-cut"),
+        PRIMARY_FATES[hazard].keepsDisk && page.say("chart-fates-disk-survives"),
         page.say("chart-fates-note", { scenario: rows[0]?.scenario ?? "", seeds }),
         entries.length > 0 && rows.some(({ recorded }) => recorded) && page.say("chart-fates-recorded"),
       ]}
@@ -83,7 +84,7 @@ export function FatesChart({ entries, modes, picked }: ChartSelection & { readon
 
 function FaultLabels({ hazard, faults }: { readonly hazard: FateHazard; readonly faults: readonly number[] }) {
   const page = usePage();
-  const how = hazard === "crash" ? "down" : "cut";
+  const { how } = PRIMARY_FATES[hazard];
   return (
     <div class="chart-head">
       <svg class="chart-plot" height="26">

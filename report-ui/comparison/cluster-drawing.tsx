@@ -1,7 +1,7 @@
 import { isSharded, machinesOf } from "../../evaluation/deployment.ts";
 import type { System } from "../../evaluation/system.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
+import { storesData } from "../../topologies/blocks/services.ts";
 
 type Point = readonly [x: number, y: number];
 
@@ -18,15 +18,15 @@ const THREE: readonly Point[] = [
 ];
 const SHARDS = [12, 36, 60].map((x) => [8, 28, 48].map((y): Point => [x, y]));
 
-/** An object store is drawn as a bucket at the lower edge. */
+/** A service that stores data is drawn as a bucket at the lower edge. */
 const STORE: Point = [36, 46];
 const BUCKET = "M25 39a11 3 0 0 1 22 0l-3 14q-8 3 -16 0zM25 39a11 3 0 0 0 22 0";
 
 /** Sketches which machines accept writes, and which have copies. The words beside it say the same. */
 export function ClusterDrawing({ topology, system }: { readonly topology: Topology; readonly system: System }) {
   const groups = isSharded(topology) ? SHARDS : [[ONE, TWO][machinesOf(topology, system) - 1] ?? THREE];
-  const hasStore = usesObjectStore(topology);
-  // Machines on an object store talk to it instead of each other.
+  const hasStore = topology.services?.some(storesData) === true;
+  // Machines with such a service talk to it instead of each other.
   const links = groups.map((group) =>
     hasStore ? group.map((point) => `M${point.join()}L${STORE.join()}`).join("") : `M${group.join("L")}z`,
   );

@@ -2,7 +2,7 @@ import { designName } from "../../messages/design-names.ts";
 import { withSeverity, worstFirst, type HazardCell } from "../../report/hazard-table.ts";
 import { cellWords } from "../../report/hazard-text.ts";
 import type { DocumentMode } from "../../scenarios/suites/comparison-suite.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import { Arrow, CardView, LinkSign } from "../picture/layers.tsx";
 import { linkTo } from "../shell/links.ts";
 import { usePage } from "../shell/page.ts";
@@ -58,7 +58,7 @@ export function Panel({ hazard, design, step, cell }: Props) {
         )}
         <p>{page.say(`film-mode-${design}`)}</p>
       </header>
-      <div class="picture" data-design={familyOf(design)} data-severity={severity}>
+      <div class="picture" data-colour={colourOf(design)} data-severity={severity}>
         <Drawing frame={frame} film={film} />
       </div>
       <p class="film-note" data-severity={severity} data-note={frame.note}>

@@ -1,4 +1,4 @@
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import { usePage } from "../shell/page.ts";
 import { MINUTES, minutesOf, planClasses, SINGLE_CLASS } from "./class-plan.ts";
 import { LessonDeck } from "./lesson-deck.tsx";
@@ -27,7 +27,7 @@ export function LessonScreen() {
           </h2>
           <ol class="lesson-list">
             {taught.map((lesson) => (
-              <li key={lesson.id} value={lessons.indexOf(lesson) + 1} data-design={familyOf(lesson.run.topology)}>
+              <li key={lesson.id} value={lessons.indexOf(lesson) + 1} data-colour={colourOf(lesson.run.topology)}>
                 <a href={`#lesson?name=${lesson.id}`}>{tellIn(language, lesson.title)}</a>
                 <span>{page.say("lesson-minutes", { minutes: minutesOf(lesson) })}</span>
                 <p>{tellIn(language, lesson.lead)}</p>

@@ -1,6 +1,6 @@
 import type { ReadonlySignal } from "@preact/signals";
 import { useMemo, useRef } from "preact/hooks";
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import type { Language } from "../../messages/render.ts";
 import type { Film } from "../../explain/picture/film.ts";
 import { readRaftChecks } from "../../explain/picture/raft-checks.ts";
@@ -146,7 +146,7 @@ export function Picture({
   const labels = placeLabels({ stage, network, marks, messages: scene.messages, words, isResting });
   const canPress = onNode !== undefined || onLink !== undefined;
   return (
-    <figure class="picture" data-design={familyOf(topology)} ref={element}>
+    <figure class="picture" data-colour={colourOf(topology)} ref={element}>
       <svg
         viewBox={`0 0 ${stage.width} ${stage.height}`}
         height={height}

@@ -2,7 +2,7 @@ import { useSignal, type Signal } from "@preact/signals";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import { SECOND } from "../../host/time.ts";
 import { ownDesignsOf } from "../../topologies/definition/family.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { familyOf, colourOf } from "../../topologies/families.ts";
 import { modeName, designName } from "../../messages/design-names.ts";
 import type { Language } from "../../messages/render.ts";
 import type { MessageScene } from "../../explain/picture/scene.ts";
@@ -110,7 +110,7 @@ function DesignChoice(props: { readonly session: Session; readonly choose: (desi
           <button
             key={each}
             type="button"
-            data-design={each}
+            data-colour={colourOf(first)}
             aria-pressed={each === family}
             onClick={() => choose(first, nodes)}
           >
@@ -166,7 +166,7 @@ function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: 
   const opened = useSignal<MessageScene | undefined>(undefined);
   useEffect(() => live.now.subscribe(() => (opened.value = undefined)), [live]);
   return (
-    <div class="live" data-design={familyOf(live.session.peek().design)}>
+    <div class="live" data-colour={colourOf(live.session.peek().design)}>
       <div class="live-stage" aria-busy={live.isBehind}>
         <div class="live-bar">
           {isPaying ? <PaymentButtons live={live} /> : <Requests live={live} chosen={chosen} />}

@@ -1,6 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { claimStatement } from "../../report/describe-claim.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
 import { documentClaims } from "../../report/document/document-claims.ts";
@@ -76,7 +76,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
         </p>
       )}
       {screen === "story" && <ClaimsShown opened={opened} />}
-      <div class="run-name" data-design={familyOf(topology)}>
+      <div class="run-name" data-colour={colourOf(topology)}>
         <span>
           <b title={topology}>{fullName(topology, page.language.value)}</b> · {scenario} ·{" "}
           {opened.file ?? <span class="run-seed">{origin}</span>}

@@ -1,4 +1,4 @@
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { usePage } from "./page.ts";
 
@@ -6,7 +6,7 @@ import { usePage } from "./page.ts";
 export function DesignWords({ topology }: { readonly topology: string }) {
   const language = usePage().language.value;
   return (
-    <span class="design-label" data-design={familyOf(topology)} title={topology}>
+    <span class="design-label" data-colour={colourOf(topology)} title={topology}>
       {fullName(topology, language)}
     </span>
   );

@@ -1,7 +1,7 @@
 import { computed, effect, untracked, useSignal } from "@preact/signals";
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import { legendOf } from "../../explain/story/words/legend.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import { formatMoment } from "../../messages/format.ts";
 import { Film } from "../../explain/picture/film.ts";
 import { timeOf } from "../../explain/facts/history.ts";
@@ -159,7 +159,7 @@ export function StoryScreen({
     <section
       ref={section}
       class="story"
-      data-design={familyOf(topology)}
+      data-colour={colourOf(topology)}
       data-severity={severityOfStory(story)}
       data-harm={story?.harm?.harm}
       aria-label={page.say("story-title")}

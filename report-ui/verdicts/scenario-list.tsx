@@ -4,6 +4,7 @@ import { findScenarios, grouped, scenarioGroupOf, type ScenarioGroup } from "../
 import type { Scenario } from "../../runs/scenario.ts";
 import { usePage } from "../shell/page.ts";
 import { SeedLink } from "../shell/seed-link.tsx";
+import { FAMILIES } from "../../topologies/families.ts";
 
 /** Lists every scenario of this build by design, whether or not the report has runs of it. @param text to search for */
 export function ScenarioList({ text }: { readonly text: string }) {
@@ -34,7 +35,7 @@ function Group({
   return (
     <details open={open.value} onToggle={({ currentTarget }) => (open.value = currentTarget.open)}>
       <summary>
-        <b class="design-label" data-design={group}>
+        <b class="design-label" data-colour={FAMILIES.find(({ name }) => name === group)?.colour}>
           {page.say(`scenario-group-${group}`)}
         </b>{" "}
         <span class="faint">{members.length}</span>

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import { familyOf } from "../../topologies/families.ts";
+import { colourOf } from "../../topologies/families.ts";
 import { titleMessage } from "../../explain/describe-problem.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { keptCases } from "../../scenarios/suites/kept-cases.ts";
@@ -32,7 +32,7 @@ export function ShortFailures({ report }: { readonly report: SuiteReport }) {
       <ul>
         {cases.map(([path, kept]) => {
           return (
-            <li key={path} data-design={familyOf(kept.plan.topology)}>
+            <li key={path} data-colour={colourOf(kept.plan.topology)}>
               <button type="button" onClick={() => page.show(keptRun(path, kept, page.build))}>
                 <b>
                   <span aria-hidden="true">▶ </span>

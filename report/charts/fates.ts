@@ -2,13 +2,23 @@
 
 import { designName, fullName } from "../../messages/design-names.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { hasRow, RECORDED_ENTRIES, type HazardEntry, type HazardId } from "../hazard-table.ts";
+import { hasRow, RECORDED_ENTRIES, type HazardEntry } from "../hazard-table.ts";
 import { selectRows, type ShownModes } from "./charted-designs.ts";
 import { hasLoss, PRIMARY_HAZARDS, type LastWrites } from "./last-writes.ts";
+import type { PrimaryHazardId } from "../../scenarios/hazards/all.ts";
 
-export const FATE_HAZARDS = ["partition", "crash", "disk-lost"] as const satisfies readonly HazardId[];
+export type FateHazard = PrimaryHazardId;
 
-export type FateHazard = (typeof FATE_HAZARDS)[number];
+export const FATE_HAZARDS = PRIMARY_HAZARDS.map(({ id }) => id as FateHazard);
+
+/** What each hazard does to the primary. */
+export const PRIMARY_FATES: Readonly<
+  Record<FateHazard, { readonly how: "down" | "cut"; readonly keepsDisk: boolean }>
+> = {
+  partition: { how: "cut", keepsDisk: true },
+  crash: { how: "down", keepsDisk: true },
+  "disk-lost": { how: "cut", keepsDisk: false },
+};
 
 export interface FateRow extends LastWrites {
   readonly design: string;
@@ -64,7 +74,7 @@ export function fateReason(rows: readonly FateRow[], hazard: FateHazard, languag
   const { waiting, kept, unchecked } = keeper.sent;
   const hasWaited = anyWithoutReplicas(keeper, waiting) && !anyWithoutReplicas(keeper, [...kept, ...unchecked]);
   if (!hasWaited || !anyWithoutReplicas(loser, loser.sent.lost)) return [];
-  const isLostByPromotion = hazard !== "disk-lost" && loser.resumed === "by-operator";
+  const isLostByPromotion = PRIMARY_FATES[hazard].keepsDisk && loser.resumed === "by-operator";
   return [
     say(language, "chart-fates-reason"),
     ...(isLostByPromotion ? [say(language, "chart-fates-promoted")] : []),

@@ -1,5 +1,5 @@
 import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
-import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
+import { MECHANISMS, type FamilyWithMechanisms, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
 import type { RecordedClaims } from "../../scenarios/claims/expected-outcomes.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { savedJudgement } from "../judge-claims.ts";
@@ -55,7 +55,7 @@ function partNamed(name: string, language: Language): string {
   if (name === "conclusions") return writeConclusions(language, fileOf("claim-list", language));
   if (isMessageId(name)) return quoting(name, language);
   if (kind !== "checklist" && kind !== "library") throw new Error(`The generated part "${name}" has no text.`);
-  const mechanisms: readonly Mechanism[] = MECHANISMS[design as DesignFamily];
+  const mechanisms: readonly Mechanism[] = MECHANISMS[design as FamilyWithMechanisms];
   const listed = mechanisms.filter(({ bugs, library = false }) => bugs.length > 0 && library === (kind === "library"));
   return [say(language, "checklist-head"), "| --- | --- | --- |", ...listed.map((each) => rowOf(each, language))].join(
     "\n",

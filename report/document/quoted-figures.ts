@@ -1,5 +1,5 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
-import { MECHANISMS, type DesignFamily, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
+import { MECHANISMS, type FamilyWithMechanisms, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
 import { promiseText } from "../designs/design-facts.ts";
@@ -83,7 +83,7 @@ function quote(name: string, language: Language): string | undefined {
 }
 
 function mechanismsOf(design: string, supplied: boolean, language: Language): string {
-  const all: readonly Mechanism[] = MECHANISMS[familyOf(design) as DesignFamily];
+  const all: readonly Mechanism[] = MECHANISMS[familyOf(design) as FamilyWithMechanisms];
   return all
     .filter(({ library = false }) => library === supplied)
     .map(({ id }) => say(language, `mechanism-${id}`))

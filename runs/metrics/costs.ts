@@ -1,8 +1,7 @@
 import type { SimulatedNetwork } from "../../sim/network/network.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import type { Cluster } from "../cluster.ts";
-import type { RequestTimes } from "../services/object-store.ts";
 import type { MetricGroup } from "./metric.ts";
+import { storesData } from "../../topologies/blocks/services.ts";
 
 /** Measures what a run used of its machines: one value for each run. */
 export const costs: MetricGroup = {
@@ -17,7 +16,7 @@ export const costs: MetricGroup = {
     { name: "metadata-operations", unit: "count", better: "lower" },
     { name: "stored-bytes", unit: "bytes", better: "lower" },
     { name: "most-stored-bytes", unit: "bytes", better: "lower" },
-    // The requests to an object store, by price class. With a load, only those in its measured time count.
+    // The requests to a service that stores data, by price class. With a load, only those in its measured time count.
     { name: "object-writes", unit: "count", better: "lower" },
     { name: "object-reads", unit: "count", better: "lower" },
     { name: "object-deletes", unit: "count", better: "lower" },
@@ -34,12 +33,12 @@ export const costs: MetricGroup = {
     add("metadata-operations", counters.metadataOperations);
     add("stored-bytes", counters.storedBytes);
     add("most-stored-bytes", counters.mostStoredBytes);
-    if (counters.objectStore === undefined) return;
+    if (counters.service === undefined) return;
     const from = load === undefined ? 0 : operations.reduce((min, { invoked }) => Math.min(min, invoked), Infinity);
     const to = load === undefined ? Infinity : operations.reduce((max, { invoked }) => Math.max(max, invoked), 0);
-    for (const [billedAs, times] of Object.entries(counters.objectStore.requests))
+    for (const [billedAs, times] of Object.entries(counters.service.requests))
       add(`object-${billedAs}`, times.filter((each) => each >= from && each < to).length);
-    add("object-bytes", counters.objectStore.bytes);
+    add("object-bytes", counters.service.bytes);
   },
 };
 
@@ -81,8 +80,8 @@ export interface WorldCounters {
   readonly mostStoredBytes: number;
   /** Nodes, and the server of a shared disk. */
   readonly machines: number;
-  /** The requests to the object store, and the size of its objects at the end; undefined if the design has none. */
-  readonly objectStore?: { readonly requests: RequestTimes; readonly bytes: number } | undefined;
+  /** The requests to a service that stores data, and the size of its objects at the end; undefined if the design has none. */
+  readonly service?: { readonly requests: Cluster["objectRequests"]; readonly bytes: number } | undefined;
 }
 
 export function countersOf(network: SimulatedNetwork, cluster: Cluster): WorldCounters {
@@ -101,6 +100,7 @@ export function countersOf(network: SimulatedNetwork, cluster: Cluster): WorldCo
     storedBytes: sum(({ volume }) => volume.usedBytes),
     mostStoredBytes: sum(({ volume }) => volume.maxUsedBytes),
     machines: machines.size + (sharedDisk === undefined ? 0 : 1),
-    objectStore: usesObjectStore(topology) ? { requests: objectRequests, bytes: objectBytes } : undefined,
+    service:
+      topology.services?.some(storesData) === true ? { requests: objectRequests, bytes: objectBytes } : undefined,
   };
 }

@@ -5,6 +5,7 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { drawLatency } from "../../sim/fs/disk-profile.ts";
 import type { ObjectStoreNumbers } from "../../topologies/definition/placement.ts";
 import { withTail } from "../plans/hardware.ts";
+import type { AnswerRequest, PriceClass } from "./service.ts";
 
 /**
  * Amazon S3 Standard, from a machine in its region; docs/designs.md has the sources. The latencies were
@@ -20,24 +21,8 @@ export const S3_STANDARD: Required<ObjectStoreNumbers> = {
   errorsPerMillion: 100,
 };
 
-/** The price classes of S3. A list costs as much as a put, and a deletion is free. */
-export type PriceClass = "writes" | "reads" | "deletes";
-
 /** The true times at which an object store received its requests, including those that failed. */
 export type RequestTimes = Readonly<Record<PriceClass, number[]>>;
-
-/** A request to the object store. */
-export interface ObjectRequest<Reply> {
-  readonly billedAs: PriceClass;
-  /** Whether it has the latency of a write. */
-  readonly changes: boolean;
-  /** The size of the object that it uploads or downloads. */
-  readonly bytes: number;
-  carryOut(): Reply;
-}
-
-/** Answers a request. The reply is null after a transient error. */
-export type AnswerRequest = <Reply>(request: ObjectRequest<Reply>) => Reply | Promise<Reply | null>;
 
 /** The fastest request, the median and the slowest request before the tail, in multiples of the median. */
 const SPREAD = [0.6, 1, 1.4];

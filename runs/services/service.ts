@@ -5,12 +5,11 @@ import { Codec } from "../../host/codec.ts";
 import type { Host } from "../../host/host.ts";
 import { fieldsOf } from "../../host/message-name.ts";
 import { serveCalls } from "../../topologies/blocks/calls.ts";
-import type { ObjectChanged, ServiceCalls } from "../../topologies/blocks/services.ts";
+import { type ObjectChanged, type ServiceCalls, storesData } from "../../topologies/blocks/services.ts";
 import { compareKeys } from "../../topologies/operations/key-order.ts";
 import type { ServiceName } from "../../topologies/definition/placement.ts";
 import { NOTHING } from "../describe-stored.ts";
 import type { HarnessEvent } from "../events.ts";
-import type { AnswerRequest } from "./object-store.ts";
 import { valueLabel } from "../plans/plan.ts";
 
 const MAX_SHOWN = 60;
@@ -27,6 +26,22 @@ export interface ServiceItem {
 }
 
 export type ServiceItems = Map<string, ServiceItem>;
+
+/** The price classes of S3. A list costs as much as a put, and a deletion is free. */
+export type PriceClass = "writes" | "reads" | "deletes";
+
+/** A request to a service. */
+export interface ServiceRequest<Reply> {
+  readonly billedAs: PriceClass;
+  /** Whether it has the latency of a write. */
+  readonly changes: boolean;
+  /** The size of the value that it uploads or downloads. */
+  readonly bytes: number;
+  carryOut(): Reply;
+}
+
+/** Answers a request. The reply is null after a transient error. */
+export type AnswerRequest = <Reply>(request: ServiceRequest<Reply>) => Reply | Promise<Reply | null>;
 
 /** The handlers of the calls. Each may answer later, and with null after a transient error. */
 type Handlers = {
@@ -57,7 +72,7 @@ export function runService(
 
   /** Reports a change of a key to the invariants and to the trace. Only the end of a session has no caller. */
   function record(key: string, caller?: string): void {
-    if (name === "object-store" && caller !== undefined)
+    if (storesData(name) && caller !== undefined)
       host.witness?.<ObjectChanged>({ kind: "object-changed", key, caller, read });
     if (host.recorder === undefined) return;
     for (const value of items.has(key) ? describe(read(key)) : [NOTHING]) {
@@ -84,7 +99,7 @@ export function runService(
     if (!meetsCondition(key, ifVersion)) return false;
     if (session !== undefined && !expiries.has(session)) return false;
     revision++;
-    const version = name === "coordinator" ? revision : (crc32c(encoded, 0, encoded.length) >>> 0) + 1;
+    const version = storesData(name) ? (crc32c(encoded, 0, encoded.length) >>> 0) + 1 : revision;
     items.set(key, { value, bytes: encoded.length, version, since: host.clock.monotonic(), session });
     if (session === undefined) onStored();
     record(key, from);

@@ -5,9 +5,9 @@ import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { DisksOfRun } from "../../topologies/definition/compiled-program.ts";
 import { toleratesCrashes } from "../../topologies/definition/fault-model.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import type { Cluster } from "../cluster.ts";
 import type { StorageCount } from "../results/tested.ts";
+import { storesData } from "../../topologies/blocks/services.ts";
 
 /**
  * Notices whether data had a way to survive a crash. All simulated nodes share one JavaScript heap, so a variable of a
@@ -99,10 +99,10 @@ export class StorageWatch implements DisksOfRun {
 }
 
 /**
- * Returns the nodes that a user may take for replicas with their own copies. A node beside a shared disk or an object store
- * needs no copy. Only users' designs define `failover`.
+ * Returns the nodes that a user may take for replicas with their own copies. A node beside a shared disk or a service that
+ * stores data needs no copy. Only users' designs define `failover`.
  */
 function listWatchedNodes({ topology, disks, localDisks }: Cluster): string[] {
-  const hasCommonStorage = disks.size > localDisks.size || usesObjectStore(topology);
+  const hasCommonStorage = disks.size > localDisks.size || topology.services?.some(storesData) === true;
   return topology.failover === undefined || hasCommonStorage || localDisks.size < 2 ? [] : [...localDisks.keys()];
 }

@@ -82,5 +82,5 @@ export const MECHANISMS = {
   ],
 } as const;
 
-export type DesignFamily = keyof typeof MECHANISMS;
-export type Mechanism = (typeof MECHANISMS)[DesignFamily][number];
+export type FamilyWithMechanisms = keyof typeof MECHANISMS;
+export type Mechanism = (typeof MECHANISMS)[FamilyWithMechanisms][number];

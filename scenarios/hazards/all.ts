@@ -9,6 +9,10 @@ import { manifestHazard } from "./manifest.ts";
 import { primaryCrash, primaryDiskLost, primaryPartition } from "./primary-reads.ts";
 
 export type HazardId = (typeof LISTED)[number]["id"];
+/** The hazards in which the primary is lost. */
+export type PrimaryHazardId = Extract<(typeof LISTED)[number], { reads: "primary" }>["id"];
+
+export type FileChange = "compaction" | "manifest";
 
 /** A kind of trouble that every design must face, as scenarios with the same plans for all of them. */
 export interface Hazard {
@@ -17,8 +21,8 @@ export interface Hazard {
   readonly letter: string;
   /** The nodes whose reads the hazard's column in the table judges. */
   readonly reads: "replica" | "primary";
-  /** Whether the hazard occurs only if a node replaces or removes a file. Default false. */
-  readonly replacesFiles?: boolean;
+  /** The change of files without which the hazard does not occur, and for which its stories look. */
+  readonly fileChange: FileChange | undefined;
   /** The scenario whose runs fill the hazard's column in the table. */
   readonly column: Column;
   /**
@@ -35,23 +39,38 @@ const LISTED = [
     id: "compaction",
     letter: "A",
     reads: "replica",
-    replacesFiles: true,
+    fileChange: "compaction",
     column: compactionHazard,
     hunt: compactionHazard,
     illustrations: { "shared-disk:careful": pausedReplica },
   },
-  { id: "manifest", letter: "B", reads: "replica", replacesFiles: true, column: manifestHazard, hunt: manifestHazard },
-  { id: "lag", letter: "F", reads: "replica", column: lagHazard },
+  {
+    id: "manifest",
+    letter: "B",
+    reads: "replica",
+    fileChange: "manifest",
+    column: manifestHazard,
+    hunt: manifestHazard,
+  },
+  { id: "lag", letter: "F", reads: "replica", fileChange: undefined, column: lagHazard },
   {
     id: "partition",
     letter: "C",
     reads: "primary",
+    fileChange: undefined,
     column: primaryPartition,
     hunt: partitionHazard,
     illustrations: { "raft:read-index": deposedLeader },
   },
-  { id: "crash", letter: "D", reads: "primary", column: primaryCrash, hunt: crashHazard },
-  { id: "disk-lost", letter: "E", reads: "primary", column: primaryDiskLost, hunt: diskLostHazard },
+  { id: "crash", letter: "D", reads: "primary", fileChange: undefined, column: primaryCrash, hunt: crashHazard },
+  {
+    id: "disk-lost",
+    letter: "E",
+    reads: "primary",
+    fileChange: undefined,
+    column: primaryDiskLost,
+    hunt: diskLostHazard,
+  },
 ] as const;
 
 /** The columns of the table, from left to right. */

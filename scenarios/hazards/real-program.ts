@@ -33,7 +33,7 @@ export function fitToProgram(scenario: Scenario, hazard: Hazard, design: Topolog
       return hasFixedPrimary || !hasUsualCourse(seed) ? postpone(losing) : postpone(losing, prolongLoss);
     }
     const lagging = { ...drawn, cluster, faults: faults.map((fault) => fitReplicaFault(fault, design, placement)) };
-    return postpone(hazard.replacesFiles === true ? provokeCompactions(lagging, design, random) : lagging);
+    return postpone(hazard.fileChange !== undefined ? provokeCompactions(lagging, design, random) : lagging);
   };
   // The plan has already spared the design's settings. Sparing them again would undo the small limits.
   return withSyncedFirstStart({ ...scenario, tunesBuiltInDesigns: false, plan }, design);

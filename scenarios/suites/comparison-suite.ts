@@ -3,22 +3,14 @@ import type { Suite } from "../../runs/suite.ts";
 import { HAZARD_COUNT, HAZARDS } from "../hazards/all.ts";
 import { primaryCrash } from "../hazards/primary-reads.ts";
 import { suiteCases } from "./kept-cases.ts";
+import { FAMILIES, type ComparedGroup } from "../../topologies/families.ts";
 
-/**
- * The rows of the table of hazards, in groups that share a heading. Add a row only at the end, because the addresses
- * of cells, such as D4, count the rows.
- */
-export const COMPARED_MODES = {
-  single: ["single"],
-  "shared-disk": ["shared-disk:as-written", "shared-disk:careful"],
-  "wal-async": ["wal-stream:async"],
-  "wal-semi": ["wal-stream:semi:as-written", "wal-stream:semi", "wal-stream:semi:supervised"],
-  raft: ["raft:local-reads", "raft:read-index", "raft:lease"],
-  sharded: ["sharded:as-written", "sharded:read-index"],
-  standby: ["wal-stream:standby"],
-  "object-store": ["object-store:backup", "object-store:writer"],
-  "wal-async-supervised": ["wal-stream:async:supervised"],
-} as const;
+/** The rows of the table of hazards, in groups that share a heading. */
+export const COMPARED_MODES = Object.fromEntries(
+  FAMILIES.flatMap((family) => family.compared ?? [])
+    .sort((one, other) => one.place - other.place)
+    .map(({ group, modes }) => [group, modes.map(({ id }) => id)]),
+) as Readonly<Record<ComparedGroup, string[]>>;
 
 /**
  * The four designs of the evaluated document. The table opens with these rows. `asWritten` is the most literal mode.

@@ -64,7 +64,7 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   await expectRaft("challenge-repeat", "challenge-guard-majority");
   await checkAccess(page, "a challenge that is won");
   await page.getByRole("link", { name: say("challenge-watch-raft") }).click();
-  await page.waitForSelector('.playground .picture[data-design="raft"]');
+  await page.waitForSelector('.playground .picture[data-colour="blue"]');
   await page.locator(".challenge-guard", { hasText: say("challenge-guard-majority") }).waitFor();
   await page.getByText(say("challenge-not-yet")).waitFor();
   check("the same acts can be watched on Raft, where the page says what protects the data", true);

@@ -103,7 +103,7 @@ export async function takeLessons(page, address, { check, checkAccess }) {
   await page.locator(".lesson-progress button").last().click();
   await reach("exercise");
   await slide.locator("a").click();
-  await page.waitForSelector('.playground .picture[data-design="shared-disk"]');
+  await page.waitForSelector('.playground .picture[data-colour="amber"]');
   check(
     "the exercise opens its challenge on its design",
     page.url().includes("challenge=failed-read") && (await page.locator(".playground .refusal").count()) === 0,

@@ -142,3 +142,11 @@ function optionsAmong<Options>(rest: readonly Options[]): Options | undefined {
 function refuseOptions(name: string, rest: readonly unknown[]): void {
   if (optionsAmong(rest) !== undefined) throw new TypeError(`${name} takes no options`);
 }
+
+/** Whether a service keeps a design's data in place of replicas, and not only the little that coordinates its nodes. */
+const STORES_DATA: Readonly<Record<ServiceName, boolean>> = { coordinator: false, "object-store": true };
+
+/** Whether a machine is a service that stores data. */
+export function storesData(host: string): boolean {
+  return Reflect.get(STORES_DATA, host) === true;
+}

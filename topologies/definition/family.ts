@@ -1,9 +1,24 @@
 import { isVariant, withoutChanges } from "./variant-name.ts";
 import type { Topology } from "./topology.ts";
+import type { Mark } from "../../host/mark.ts";
+
+/** The colours that the page has for designs. */
+export type Colour = "slate" | "amber" | "teal" | "blue" | "purple" | "pink" | "olive";
+
+/** Neighbouring rows of the table of hazards. */
+interface ComparedRows {
+  /** The rows share the message `hazard-group-GROUP` as their heading. */
+  readonly group: string;
+  /** The place among the groups of all families. A new group comes last, because addresses such as D4 count the rows. */
+  readonly place: number;
+  readonly modes: readonly Topology[];
+}
 
 /** A built-in design with all its modes. Each design describes itself in the `family.ts` of its folder. */
 export interface DesignFamily<Name extends string = string> {
   readonly name: Name;
+  /** Default "olive", which users' designs have too. */
+  readonly colour?: Colour;
   /** In the order in which they are listed. */
   readonly modes: readonly Topology[];
   /** The mode that the family's name stands for on the command line. */
@@ -14,6 +29,10 @@ export interface DesignFamily<Name extends string = string> {
   readonly isTransition?: boolean;
   /** The modes that the playground offers. It starts with the first. Default none. */
   readonly playground?: readonly Topology[];
+  /** Its rows in the table of hazards, which suite `comparison` runs. Default none. */
+  readonly compared?: readonly ComparedRows[];
+  /** Returns the situations that tests must reach in a mode, besides those of every engine. Default none. */
+  readonly coveragePoints?: (mode: Topology) => Readonly<Record<string, Mark>>;
 }
 
 /** Returns the mode of a topology, without switches and planted bugs: "raft:lease" for "raft:lease+RF-15". */

@@ -9,9 +9,11 @@ import {
   walStreamSemi,
   walStreamSemiAsWritten,
 } from "./wal-stream.ts";
+import { WAL_STREAM_MARKS } from "./marks.ts";
 
 export const walStreamFamily = {
   name: "wal-stream",
+  colour: "teal",
   modes: [
     walStreamAsync,
     walStreamSemi,
@@ -35,4 +37,11 @@ export const walStreamFamily = {
     walStreamSemiAsWritten,
   ],
   flawed: [walStreamAsWritten, walStreamSemiAsWritten, walStreamFullAsWritten],
+  compared: [
+    { group: "wal-async", place: 3, modes: [walStreamAsync] },
+    { group: "wal-semi", place: 4, modes: [walStreamSemiAsWritten, walStreamSemi, walStreamSupervised] },
+    { group: "standby", place: 7, modes: [walStreamStandby] },
+    { group: "wal-async-supervised", place: 9, modes: [walStreamAsyncSupervised] },
+  ],
+  coveragePoints: () => WAL_STREAM_MARKS,
 } as const satisfies DesignFamily;

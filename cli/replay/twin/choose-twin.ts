@@ -12,6 +12,7 @@ import { Repository, type Commit } from "../../project/repository.ts";
 import { sourceOf, type Source } from "./source.ts";
 import { expandDesignName, SHORT_NAMES } from "../../../scenarios/definition/short-names.ts";
 import { withoutChanges } from "../../../topologies/definition/variant-name.ts";
+import { FAMILIES } from "../../../topologies/families.ts";
 
 /** What `--against` names. */
 export type Twin =
@@ -39,7 +40,7 @@ export async function chooseTwin(name: string, topology: string): Promise<Twin> 
   }
   if (source !== undefined && commit !== undefined) return { is: "commit", name, commit, source };
   // For a name with a known design's prefix, findTopology() throws an error that says which part is wrong.
-  const isOfDesign = [...topologies.keys()].some((id) => name.startsWith(`${id.split(":")[0]}:`));
+  const isOfDesign = FAMILIES.some((family) => name.startsWith(`${family.name}:`));
   if (isOfDesign || isMode(base)) findTopology(name);
   const meant = didYouMean(name, [...topologies.keys()]);
   if (source !== undefined) {

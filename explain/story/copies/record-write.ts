@@ -94,7 +94,7 @@ function showsValues({ operations }: ToldRun, { stores }: Insides, until: number
   );
 }
 
-/** Finds the change in which the object store got the write, if that happened by an event. */
+/** Finds the change in which a service got the write, if that happened by an event. */
 export function findUpload({ changes }: CopyRecord, event: number): CopyChange | undefined {
   return changes.find((each) => isService(each.host) && each.event <= event && hasCopy(each));
 }

@@ -53,7 +53,7 @@ export function listNewReigns({ holdings: { reigns, change }, promise, answer }:
   );
 }
 
-/** Whether the object store has the change at a record, or most stores have synced or applied it. */
+/** Whether a service has the change at a record, or most stores have synced or applied it. */
 export function isReplicated(holdings: Holdings, at: StoryRecord): boolean {
   const all = listHoldings(holdings, at);
   const service = all.find(({ host }) => isService(host));

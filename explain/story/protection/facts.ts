@@ -1,7 +1,7 @@
 /** The facts about how a design has protected its data, the files of a shared disk, and the loss of one machine. */
 import type { Change, EventFact, Fact } from "../fact.ts";
 
-/** How many of all `nodes` had synced a write when `host` acknowledged it, and whether an object store had it. */
+/** How many of all `nodes` had synced a write when `host` acknowledged it, and whether a service had it. */
 export type Acknowledged = Readonly<{
   kind: "acknowledged";
   host: string;
@@ -24,7 +24,7 @@ export type Passage = Readonly<
   | { how: "new-manifest"; host: string }
 >;
 
-/** A write that `writer` acknowledged, and that a later read returned. With `isUploaded`, only an object store had kept it. */
+/** A write that `writer` acknowledged, and that a later read returned. With `isUploaded`, only a service had kept it. */
 export type Kept = Readonly<{ kind: "kept"; writer: string; key: string; value: string; isUploaded?: true }> & Passage;
 
 /** What became of a read at a node that was behind. */

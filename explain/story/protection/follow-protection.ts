@@ -1,5 +1,5 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
-import type { HazardId } from "../../../scenarios/hazards/all.ts";
+import type { FileChange, Hazard } from "../../../scenarios/hazards/all.ts";
 import { is } from "../../facts/events.ts";
 import { isTakeover, stillLeads } from "../../facts/leaders.ts";
 import { replicaOf } from "../../facts/lineage.ts";
@@ -17,7 +17,7 @@ type Search = () => Promise<Protection | undefined> | Protection | undefined;
 /** What a story of protection must or should be about. */
 export interface ProtectionScope {
   /** Its moments come first. */
-  readonly hazard?: HazardId | undefined;
+  readonly hazard?: Hazard | undefined;
   /** Whether the run has stale reads. Nothing but the hazard can then be said to have done no harm. */
   readonly isBesideLag?: boolean;
 }
@@ -66,8 +66,7 @@ export async function followProtection(
     () => keptInCompaction(run, () => true),
     () => keptThrough(run, faults),
   ];
-  const ofHazard =
-    hazard === "compaction" || hazard === "manifest" ? searchFiles(run, hazard, isFromReplica) : inOutages;
+  const ofHazard = hazard?.fileChange === undefined ? inOutages : searchFiles(run, hazard.fileChange, isFromReplica);
   for (const search of new Set([...ofHazard, ...(isBesideLag ? [] : [...inOutages, ...others])])) {
     const found = await search();
     if (found !== undefined) return found;
@@ -76,13 +75,13 @@ export async function followProtection(
 }
 
 /** Returns the searches for a read that a compaction or a new manifest could have harmed, those of replicas first. */
-function searchFiles(run: SafeRun, hazard: "compaction" | "manifest", isFromReplica: ReadFilter): Search[] {
+function searchFiles(run: SafeRun, change: FileChange, isFromReplica: ReadFilter): Search[] {
   const stale = new Set(listStaleReads(run.operations).map(({ read }) => read));
   // A read that returns an old value, or none, would look like harm.
   const hasValue = ({ value }: RecordedOperation): boolean => typeof value === "string";
   const isSound: ReadFilter = (read) => hasValue(read) && !stale.has(read.index);
   const filters: ReadFilter[] = [(read, ofStore) => isSound(read, ofStore) && isFromReplica(read, ofStore), isSound];
-  if (hazard === "manifest")
+  if (change === "manifest")
     return [
       () => keptByLease(run, isSound, "manifest"),
       // An old manifest often means an old value too. The story must then say so.

@@ -1,5 +1,6 @@
-import { defineScenario, hold, machines, MILLISECOND, registerClients, SECOND } from "../kit.ts";
+import { defineScenario, holdEverywhere, machines, MILLISECOND, registerClients, SECOND } from "../kit.ts";
 import type { Fault, TimedFault } from "../kit.ts";
+import { storesData } from "../../topologies/blocks/services.ts";
 
 const OUTAGES: readonly Fault[] = [
   { kind: "pause" },
@@ -17,7 +18,7 @@ const STEPS = 40;
 export const absentWriter = defineScenario({
   name: "absent-writer",
   summary: "a writer or its standby is away until the log that it knows has been deleted from the object store",
-  expectations: hold("object-store:writer"),
+  expectations: holdEverywhere(({ failover, services = [] }) => failover === true && services.some(storesData)),
 
   plan(random) {
     const moments = random("moments");

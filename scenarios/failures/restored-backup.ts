@@ -1,10 +1,15 @@
-import { defineScenario, drawFaults, hold, machines, MILLISECOND, registerClients, SECOND } from "../kit.ts";
+import { defineScenario, drawFaults, holdEverywhere, machines, MILLISECOND, registerClients, SECOND } from "../kit.ts";
 import type { PlannedFault } from "../kit.ts";
 import { withFreshKeys } from "../workloads/fresh-keys.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
 
 /** The random faults of a round strike within this time. */
 const TROUBLE = 2 * SECOND;
 const STEPS = 30;
+
+export function boundsLossUnlessDelayed({ promises }: Topology): boolean {
+  return promises.some((each) => each.property === "loss-bounded" && each.unless === "delayed");
+}
 
 /**
  * Each of two rounds has random faults, then calm for longer than the bound on the loss, and then a lost disk. Other
@@ -14,7 +19,7 @@ export const restoredBackup = defineScenario({
   name: "restored-backup",
   summary:
     "faults interrupt the uploads of a backup; some seconds later, the disk is destroyed and the backup restored",
-  expectations: hold("object-store:backup"),
+  expectations: holdEverywhere(boundsLossUnlessDelayed),
 
   plan(random) {
     const moments = random("moments");
