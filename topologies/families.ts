@@ -56,7 +56,9 @@ export const CAREFUL_DESIGNS: readonly Topology[] = FAMILIES.flatMap(({ modes, f
   isTransition ? [] : modes.filter((mode) => !flawed.includes(mode)),
 );
 
-const BY_MODE = new Map(FAMILIES.flatMap((family) => family.modes.map(({ id }) => [id, family])));
+const BY_MODE: ReadonlyMap<string, DesignFamily<BuiltInFamily>> = new Map(
+  FAMILIES.flatMap((family) => family.modes.map(({ id }) => [id, family])),
+);
 
 /** Returns the family of a built-in mode, of its variants and of its planted bugs. Undefined for any other design. */
 export function findFamily(topology: string): DesignFamily<BuiltInFamily> | undefined {

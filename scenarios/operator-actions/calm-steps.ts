@@ -1,5 +1,4 @@
 import { defineScenario, machines, MILLISECOND, registerClients, SECOND, stepOf, holdEverywhere } from "../kit.ts";
-import { hasSafeActions } from "./scenario.ts";
 
 /** The steps of all designs. Each design ignores those that it does not have. */
 const STEPS = [
@@ -23,7 +22,7 @@ const INTERVAL = 3 * SECOND;
 export const calmSteps = defineScenario({
   name: "calm-steps",
   summary: "nothing fails; an operator carries out each step that the design has",
-  expectations: holdEverywhere(hasSafeActions),
+  expectations: holdEverywhere(({ actions }) => actions.some(({ name }) => STEPS.some((step) => step === name))),
 
   plan(random) {
     const hands = random("operator");

@@ -39,7 +39,7 @@ const SHARES: ReadonlyMap<string, number> = new Map([
 
 /** The share of a careful mode that {@link SHARES} does not list. */
 const DEFAULT_SHARE = 100;
-const MODES = new Set([...CAREFUL_DESIGNS.map(({ id }) => id), ...SHARES.keys()]);
+const MODES: ReadonlySet<string> = new Set([...CAREFUL_DESIGNS.map(({ id }) => id), ...SHARES.keys()]);
 
 /** Scenarios with random faults and short runs. */
 const SHORT = [

@@ -46,7 +46,7 @@ const SAMPLES: Readonly<Record<string, Sample>> = {
     also: ["wal-stream", "raft", "sharded"],
     skip: ["single", "shared-disk", "wal-stream:standby", "raft:stale-reads"],
   },
-  "calm-steps": { also: ["wal-stream", "sharded:wal-stream"], skip: ["wal-stream:full", "object-store"] },
+  "calm-steps": { also: ["wal-stream", "sharded:wal-stream"], skip: ["wal-stream:full"] },
 };
 
 /** Returns the modes on which suites run a scenario. A mode that is expected to break a promise is always among them. */
