@@ -31,7 +31,8 @@ export interface ScriptStep<Id extends string = StepId> {
 }
 
 export type StepId = (typeof LISTED)[ScriptedHazard][number]["id"];
-export type ScriptedHazard = Exclude<HazardId, "lag">;
+/** A hazard without a script has no film, and the first screen leaves its column out. */
+export type ScriptedHazard = HazardId & keyof typeof LISTED;
 
 /** The pause between actions that belong together. */
 const AT_ONCE: Duration = MILLISECOND;
