@@ -118,7 +118,6 @@ export interface HuntOutcome
 }
 
 /** Searches for runs that break a promise. Saves a small case of each new finding, and tells the stories afterwards. */
-// oxlint-disable-next-line complexity
 export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   const named = request.known ?? [];
   const failing = await confirmKnownCases(named, { ...request, design: request.design.id });
@@ -136,6 +135,21 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   // A hunt that passes must say how much of its checklist is left, which only the whole survey tells.
   const isPass = found.length === 0 && search.decisive === undefined && request.interrupted?.aborted !== true;
   if (isPass) await plans?.complete(search);
+  return concludeHunt(request, { search, plans, found, named, failing, hasEnded: collector.hasEnded });
+}
+
+interface FinishedSearch {
+  readonly search: Search;
+  readonly plans: HuntPlans | undefined;
+  readonly found: readonly FoundCase[];
+  readonly named: readonly KnownCase[];
+  /** The named cases that still show their findings. */
+  readonly failing: readonly KnownCase[];
+  readonly hasEnded: boolean;
+}
+
+async function concludeHunt(request: HuntRequest, finished: FinishedSearch): Promise<HuntOutcome> {
+  const { search, plans, found, named, failing, hasEnded } = finished;
   const { knownRuns } = search;
   const interrupted = request.interrupted?.aborted === true;
   const failed = search.decisive !== undefined && isUnjudged(search.decisive) ? search.decisive : undefined;
@@ -173,7 +187,7 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
     attempt,
     stalled: found.some((each) => each.attempt === search.stalled) ? undefined : search.stalled,
     untestedAttempts: UNTESTED_REASONS.flatMap((reason) => search.untested.get(reason) ?? []),
-    hasEndedAtFinding: collector.hasEnded && search.decisive !== undefined,
+    hasEndedAtFinding: hasEnded && search.decisive !== undefined,
     hasAvoided: search.hasAvoided,
   };
 }

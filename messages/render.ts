@@ -79,8 +79,17 @@ function describeKeyAs(form: "set" | "queue" | "from", key: string | number | un
   return say(language, key === NO_KEY ? `key-${form}-absent` : `key-${form}`, key === undefined ? {} : { key });
 }
 
+/** The formats that show a name by its text, each with the family of those texts. */
+const WORDS = new Map<string, Family>([
+  ["fault", "fault"],
+  ["op", "picture-op"],
+  ["code", "picture-code"],
+  ["mark", "mark"],
+  ["word", "word"],
+  ["message", "message-word"],
+]);
+
 /** Formats a parameter. */
-// oxlint-disable-next-line complexity
 function shown(
   name: string,
   value: string | number | undefined,
@@ -94,7 +103,6 @@ function shown(
   // This is the end of an interval. Its dash is not in the template, so that another format can leave the end out.
   if (format === "until" && others?.has(format) !== true) return `–${shown(name, value, "duration", language, others)}`;
   if (format === "either") return String(value).replaceAll(", ", language === "zh-CN" ? " 或 " : " or ");
-  if (format === "fault") return faultName(String(value), language);
   if (format === "metrics") {
     return String(value).replaceAll(/[a-z][a-z-]+/g, (metric) => wordFor("metric", metric, language));
   }
@@ -104,11 +112,8 @@ function shown(
       say(language, epoch === "0" ? "value-entry" : "value-position", { host, epoch, entry }),
     );
   }
-  if (format === "op") return wordFor("picture-op", String(value), language);
-  if (format === "code") return wordFor("picture-code", String(value), language);
-  if (format === "mark") return wordFor("mark", String(value), language);
-  if (format === "word") return wordFor("word", String(value), language);
-  if (format === "message") return wordFor("message-word", String(value), language);
+  const family = WORDS.get(format);
+  if (family !== undefined) return wordFor(family, String(value), language);
   // checkers/support/describe-value.ts writes "nothing" in English only.
   if (format === "change" && value === "nothing") return say(language, "value-deletion");
   if (format === "is")

@@ -46,37 +46,15 @@ export interface RunOptions {
 }
 
 /** Checks the arguments of `faultline run`. @throws UsageError */
-// oxlint-disable-next-line complexity
 export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions> {
   const { bail, ...values } = parsed.values;
-  const { suite, seed, shard, cases } = values;
+  const { suite, shard, cases } = values;
   const chosen = parsed.lists.topology.map(expandDesignName);
   const files = parsed.words.filter(isSavedCase);
   const words = parsed.words.filter((word) => !files.includes(word));
   const [scenario] = words;
   const hasOnlyCases = suite === undefined && scenario === undefined;
-  if (suite !== undefined && scenario !== undefined) {
-    throw new UsageError(text("error-exclusive", { one: scenario, other: "--suite" }));
-  }
-  if (hasOnlyCases && files.length === 0 && cases === undefined) {
-    throw new UsageError(
-      text("error-which-scenario", { command: "run" }),
-      text("error-valid-scenarios", { names: someScenarios(scenarios.keys()) }),
-      text("error-valid-suites", { names: [...suites.keys()].map((name) => `--suite ${name}`).join(", ") }),
-    );
-  }
-  for (const option of ["seeds", "seed-base", "time"] as const) {
-    if (seed !== undefined && values[option] !== undefined) {
-      throw new UsageError(text("error-exclusive", { one: "--seed", other: `--${option}` }));
-    }
-  }
-  const traceOption = Object.keys(TRACE_OPTIONS).find((name) => name in values);
-  if ((suite !== undefined || parsed.words.length > 1) && traceOption !== undefined) {
-    const one = suite === undefined ? parsed.words.join(" ") : "--suite";
-    throw new UsageError(text("error-exclusive", { one, other: `--${traceOption}` }));
-  }
-  const drawOption = ["seed", "seeds", "seed-base"].find((name) => name in values) ?? traceOption;
-  if (hasOnlyCases && drawOption !== undefined) throw new UsageError(text("error-case-option", { option: drawOption }));
+  refuseContradictions(parsed, scenario, files);
   const tries = wholeNumber("tries", values.tries ?? "0", 0, MAX_SEEDS);
   if (tries > 0 && cases === undefined) throw new UsageError(text("error-tries-without-cases"));
   const shrinksFirst = values.tries === undefined || tries > 0;
@@ -120,6 +98,35 @@ export async function parseRunOptions(parsed: RunArguments): Promise<RunOptions>
     shrinksFirst,
     notes: [...notes, ...describeExtraSeeds(request)],
   };
+}
+
+/** @throws UsageError if nothing is to be run, or if two options exclude each other */
+function refuseContradictions(parsed: RunArguments, scenario: string | undefined, files: readonly string[]): void {
+  const { values } = parsed;
+  const { suite, seed, cases } = values;
+  const hasOnlyCases = suite === undefined && scenario === undefined;
+  if (suite !== undefined && scenario !== undefined) {
+    throw new UsageError(text("error-exclusive", { one: scenario, other: "--suite" }));
+  }
+  if (hasOnlyCases && files.length === 0 && cases === undefined) {
+    throw new UsageError(
+      text("error-which-scenario", { command: "run" }),
+      text("error-valid-scenarios", { names: someScenarios(scenarios.keys()) }),
+      text("error-valid-suites", { names: [...suites.keys()].map((name) => `--suite ${name}`).join(", ") }),
+    );
+  }
+  for (const option of ["seeds", "seed-base", "time"] as const) {
+    if (seed !== undefined && values[option] !== undefined) {
+      throw new UsageError(text("error-exclusive", { one: "--seed", other: `--${option}` }));
+    }
+  }
+  const traceOption = Object.keys(TRACE_OPTIONS).find((name) => name in values);
+  if ((suite !== undefined || parsed.words.length > 1) && traceOption !== undefined) {
+    const one = suite === undefined ? parsed.words.join(" ") : "--suite";
+    throw new UsageError(text("error-exclusive", { one, other: `--${traceOption}` }));
+  }
+  const drawOption = ["seed", "seeds", "seed-base"].find((name) => name in values) ?? traceOption;
+  if (hasOnlyCases && drawOption !== undefined) throw new UsageError(text("error-case-option", { option: drawOption }));
 }
 
 /** Says which modes run more seeds than the user asked for. */

@@ -83,7 +83,6 @@ function replaceEvent(fact: Fact, sentence: Message): Part {
 }
 
 /** Returns the sentence of a record with the run's own names. The reasons of a decision are left to its content. */
-// oxlint-disable-next-line complexity
 export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   const { host, data } = record;
   const event = isDecision(data) ? describeDecision(data).message : messageOf(data);
@@ -102,13 +101,7 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   if (request?.sent === record.index && run.originalOf(request) !== request)
     return checkedMessage("row-retransmitted", params);
   const read = request?.sent === record.index ? run.records[request.answered ?? -1]?.data : undefined;
-  // The name of a reply has a value only if there is one, and "read x ok" would hide that the key was missing.
-  if (
-    read !== undefined &&
-    isEvent(read, "client-answered") &&
-    read.op === "read" &&
-    eventField(data, "detail") === undefined
-  )
+  if (read !== undefined && hidesMissingKey(data, read))
     return checkedMessage("row-reply-to-read", { ...params, ...messageOf(read).params });
   if (endsTruncation(run, record)) return checkedMessage("row-truncation-finished", params);
   if (storesLongValue(run, record)) return checkedMessage("row-long-value-stored", params);
@@ -131,6 +124,11 @@ export function sentenceOf(run: IndexedRun, record: TraceRecord): Message {
   if (host === "") return event;
   const continues = isMessageId(id) && BEGINS_WITH_VERB.test(english[id]);
   return checkedMessage(continues ? "row-does" : "row-event", { ...params, rowEvent: id });
+}
+
+/** The name of a reply has a value only if there is one, and "read x ok" would hide that the key was missing. */
+function hidesMissingKey(reply: TraceRecord["data"], answer: TraceRecord["data"]): boolean {
+  return isEvent(answer, "client-answered") && answer.op === "read" && eventField(reply, "detail") === undefined;
 }
 
 /** The block `openLog` traces a truncation when a design asks for it, and again when its files have been changed. */

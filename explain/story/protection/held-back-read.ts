@@ -9,7 +9,12 @@ import { holdingClue, operationClue, valueOfVersion } from "../steps/value-clues
 import type { ReadOutcome } from "./facts.ts";
 import { requestsOf, type Protection, type ReceivedRequest, type SafeRun } from "./requests.ts";
 
-/** @param outages only nodes count that one of these has struck, and that fell behind during an outage; by default, all do */
+/**
+ * Finds the most telling of these reads: one at a deposed leader comes first, and then one that waited for its node.
+ *
+ * @param outages limits the search to nodes that one of these outages has hit, and that fell behind during an outage.
+ *   By default, the reads of all nodes count
+ */
 export function heldBackRead(run: SafeRun, outages?: readonly StoryRecord[]): Protection | undefined {
   const isStruck = ({ host, index }: StoryRecord): boolean =>
     outages?.some((outage) => outage.host === host && outage.index < index) ?? true;
@@ -19,9 +24,8 @@ export function heldBackRead(run: SafeRun, outages?: readonly StoryRecord[]): Pr
     .sort((a, b) => b.danger - a.danger || b.behindFor - a.behindFor)[0]?.found;
 }
 
-/** Tells what became of a read if its node had an older value than the last acknowledged one. */
-// oxlint-disable-next-line complexity
-function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: ReceivedRequest) {
+/** Returns the last acknowledged write of a read's key, if the node that got the read still had an older value. */
+function findMissedWrite(run: SafeRun, { operation: read, arrival }: ReceivedRequest) {
   const { host, index, time } = arrival;
   const lineage = run.lineageOf({ space: "register", key: read.key ?? "" });
   const change = lineage.changes.findLast(({ outcome, completed }) => outcome === "ok" && completed <= read.invoked);
@@ -36,6 +40,15 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Recei
   // A node that never stores the key is no replica of it, and a replica of a shared disk reads what another has stored.
   const isReplica = own.length > 0 && own.every(({ group }) => group === replica.group);
   if (!isReplica || (lineage.isShared && !leads)) return undefined;
+  return { lineage, change, version, old, replica, own, leads };
+}
+
+type MissedWrite = NonNullable<ReturnType<typeof findMissedWrite>>;
+
+/** Returns the step with which the node kept its old value from the reader; undefined if the run shows no such step. */
+function findProtectingStep(run: SafeRun, { operation: read, arrival, reply }: ReceivedRequest, missed: MissedWrite) {
+  const { host, index } = arrival;
+  const { lineage, change, own } = missed;
   const [seen] = observationsOf(read);
   const answer = seen && lineage.versionSeen(read, seen);
   if (read.outcome === "ok" && (answer === undefined || !includes(answer, change))) return undefined;
@@ -48,6 +61,18 @@ function explainOldRead(run: SafeRun, { operation: read, arrival, reply }: Recei
   const [action] = waited ? holdingClue(lineage, waited, Weight.ESSENTIAL) : clueAt(reply, Weight.ESSENTIAL);
   // To receive a read protects nothing. The node must have refused it, or have caught up first.
   if (action === undefined || action.record.index > end.index) return undefined;
+  return { action, answer, waited, end };
+}
+
+/** Tells what became of a read if its node had an older value than the last acknowledged one. */
+function explainOldRead(run: SafeRun, request: ReceivedRequest) {
+  const missed = findMissedWrite(run, request);
+  const step = missed && findProtectingStep(run, request, missed);
+  if (missed === undefined || step === undefined) return undefined;
+  const { operation: read, arrival, reply } = request;
+  const { host, index, time } = arrival;
+  const { lineage, change, version, old, replica, leads } = missed;
+  const { action, answer, waited, end } = step;
   const takeovers = takeoversIn(recordsIn(run, 0, time), replica.group);
   const successor = takeovers.at(-1);
   const isReplaced = successor?.host !== host && takeovers.at(-2)?.host === host;

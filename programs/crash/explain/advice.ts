@@ -9,16 +9,15 @@ const TOLERATE_TAIL = msg`give each record a checksum, and drop an incomplete la
 /**
  * Suggests a change to the library that prevents a failure. Returns undefined if the calls do not show what is missing.
  */
-// oxlint-disable-next-line complexity
 export function adviceFor(failure: Failure): Translatable | undefined {
-  const { where, problem, before, found, recording, point } = failure;
+  const { where, problem, recording, point } = failure;
   if (problem.kind === "hangs") return msg`pass on the error of this call: reject the promise, or call the callback.`;
   if (where.fault !== undefined) return adviceForFault(failure);
   if (where.resumed === true)
     return msg`when opening, remove what a crash has left, such as an incomplete last record.`;
   // Give no advice for a crash during recovery, because the recording has only the workload's calls.
   if (where.crashes.length > 1) return undefined;
-  const [{ calls: count, state, settled }] = where.crashes;
+  const [{ calls: count, state }] = where.crashes;
   const all = recording.calls.map(({ call }) => call).filter(isNumbered);
   const calls = all.slice(0, count);
   const isMissingSave = problem.kind === "lost" && recording.saves.some((save) => save.point === point);
@@ -34,6 +33,16 @@ export function adviceFor(failure: Failure): Translatable | undefined {
   if (isMissingSave && next?.kind === "sync" && !isRenamed) {
     return msg`wait for the sync of ${nameOf(next.path)} before reporting the save as done: it comes only afterwards.`;
   }
+  return adviceForFiles(failure, calls, next);
+}
+
+/** @param next the first call after the crash that matters */
+function adviceForFiles(
+  failure: Failure,
+  calls: readonly DiskCall[],
+  next: DiskCall | undefined,
+): Translatable | undefined {
+  const { where, problem, before, found, point } = failure;
   const live = filesOf(before);
   const left = filesOf(found());
   for (const [name, content] of live) {
@@ -51,7 +60,7 @@ export function adviceFor(failure: Failure): Translatable | undefined {
         : msg`sync ${source} before renaming it to ${name}.`;
     }
     // A sync would not help if the save that is lost had reached the disk.
-    if (problem.kind === "lost" && settled !== true && point.torn === undefined)
+    if (problem.kind === "lost" && where.crashes[0]?.settled !== true && point.torn === undefined)
       return msg`sync ${name} after writing it, before reporting the save as done.`;
     if (written?.kind === "write" && isAppended(calls, written)) return TOLERATE_TAIL;
     // Advise an atomic rename only for a file that is rewritten whole. A database that updates pages in place needs its
@@ -59,7 +68,11 @@ export function adviceFor(failure: Failure): Translatable | undefined {
     const isRewritten = calls.some((call) => /create|truncate/.test(call.kind) && nameOf(call.path) === name);
     return isRewritten ? msg`write to a new file, sync it, and rename it to ${name}.` : undefined;
   }
-  if (problem.kind !== "lost") return undefined;
+  return problem.kind === "lost" ? adviceForFolder(calls) : undefined;
+}
+
+/** A save that is lost although all files are whole lacks its name in a folder. */
+function adviceForFolder(calls: readonly DiskCall[]): Translatable | undefined {
   const named = calls.findLast((call) => call.kind === "rename" || call.kind === "create" || call.kind === "unlink");
   if (named === undefined) return undefined;
   const folder = nameOf(dirname(named.kind === "rename" ? named.to : named.path));

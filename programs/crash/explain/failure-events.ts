@@ -22,9 +22,8 @@ export interface FailureEvent {
 }
 
 /** Lists what happened up to a failure. */
-// oxlint-disable-next-line complexity
 export function eventsOf({ where, recording, point, afterFault }: Failure): FailureEvent[] {
-  const [first, second] = where.crashes;
+  const [first] = where.crashes;
   // After a fault, list the calls up to the end of the run: even calls that changed nothing show how the library
   // reacted.
   const isEnd = where.fault !== undefined && afterFault !== "kill" && point === recording.points.at(-1);
@@ -66,18 +65,18 @@ export function eventsOf({ where, recording, point, afterFault }: Failure): Fail
   const later = calls.length - start - MAX_CALLS;
   if (later > 0) add("omitted", msg`… and ${later} more`);
   else explainSaves(point.acknowledged);
-  if (first !== undefined || afterFault !== undefined) {
-    add(
-      "crash",
-      first?.state === undefined && afterFault !== "power loss" ? msg`the process is killed` : msg`the power fails`,
-    );
-  }
-  if (second !== undefined) {
-    const again = second.state === undefined ? msg`the process is killed` : msg`the power fails`;
-    add("crash", msg`check begins to recover, and at its call ${second.calls}, ${again}`);
-  }
-  if (where.resumed === true) add("crash", msg`check recovers, and the workload runs again`);
+  for (const crash of describeCrashes(where, afterFault)) add("crash", crash);
   return events;
+}
+
+function* describeCrashes(where: Failure["where"], afterFault: Failure["afterFault"]): Generator<Translatable> {
+  const [first, second] = where.crashes;
+  const name = (isKill: boolean): Translatable => (isKill ? msg`the process is killed` : msg`the power fails`);
+  if (first !== undefined || afterFault !== undefined)
+    yield name(first?.state === undefined && afterFault !== "power loss");
+  if (second !== undefined)
+    yield msg`check begins to recover, and at its call ${second.calls}, ${name(second.state === undefined)}`;
+  if (where.resumed === true) yield msg`check recovers, and the workload runs again`;
 }
 
 function describeStrike(strike: InjectedFault): Translatable {

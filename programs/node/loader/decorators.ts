@@ -44,14 +44,13 @@ class Lowering {
     else forEachChild(node, (child) => this.visit(child, node));
   }
 
-  // oxlint-disable-next-line complexity
   private lowerClass(node: Syntax, members: readonly Syntax[], parent: Syntax): void {
     const { edits } = this;
     const { id, decorators = [], superClass } = node;
     const isExported = node.type === "ClassDeclaration" && parent.declaration === node;
     const isDefault = isExported && parent.type === "ExportDefaultDeclaration";
     const variable = node.type === "ClassDeclaration" ? id?.name : undefined;
-    const name = id?.name ?? (isDefault ? "default" : ((parent.id ?? parent.key ?? parent.left)?.name ?? ""));
+    const name = id?.name ?? (isDefault ? "default" : inferName(parent));
     const exported = isDefault ? "export default " : isExported ? "export " : "";
     const opening = variable === undefined ? exported : `${isDefault ? "" : exported}let ${variable} = `;
     const start = Math.min((isExported ? parent : node).start, decorators[0]?.start ?? Infinity);
@@ -73,7 +72,6 @@ class Lowering {
     edits.insert(node.end, `)${close}${isDefault && variable !== undefined ? `export default ${variable};` : ""}`);
   }
 
-  // oxlint-disable-next-line complexity
   private lowerMember(member: Syntax, index: number): void {
     const { edits } = this;
     const key = member.key as Syntax;
@@ -92,12 +90,7 @@ class Lowering {
     if (member.computed === true) this.visit(key, member);
     else edits.replace(key.start, key.end, key.name === undefined ? written : JSON.stringify(written));
 
-    // A private member passes calls on to its decorated functions.
-    const getter = `${modifier}get ${written}() { return ${state}.functions.${kind === "method" ? "value" : "get.call(this)"}; }`;
-    const setter = `${modifier}set ${written}(v) { ${state}.functions.set.call(this, v); }`;
-    const forwarders =
-      isPrivate && kind !== "field" ? [kind !== "setter" && getter, /setter|accessor/.test(kind ?? "") && setter] : [];
-    const head = `)]() {} ${forwarders.filter(Boolean).join(" ")} ${modifier}`;
+    const head = `)]() {} ${isPrivate ? writeForwarders(kind, modifier, written, state) : ""} ${modifier}`;
     const name = member.computed === true || (isPrivate && kind !== "field") ? `[${state}.key]` : written;
 
     if (isMethod && value !== null) {
@@ -131,4 +124,17 @@ class Lowering {
     }
     this.edits.replace(from, end, `${text}]${after}`);
   }
+}
+
+/** A private member passes calls on to its decorated functions. */
+function writeForwarders(kind: string | undefined, modifier: string, name: string, state: string): string {
+  const getter = `${modifier}get ${name}() { return ${state}.functions.${kind === "method" ? "value" : "get.call(this)"}; }`;
+  const setter = `${modifier}set ${name}(v) { ${state}.functions.set.call(this, v); }`;
+  if (kind === "field") return "";
+  return kind === "accessor" ? `${getter} ${setter}` : kind === "setter" ? setter : getter;
+}
+
+/** An anonymous class is named after the variable or the property that gets it. */
+function inferName(parent: Syntax): string {
+  return (parent.id ?? parent.key ?? parent.left)?.name ?? "";
 }

@@ -71,7 +71,6 @@ const exportsForImport: (folder: string) => boolean = oncePerFile((folder) => {
   return existsSync(manifest) && /"import"\s*:/.test(readFileSync(manifest, "utf8"));
 });
 
-// oxlint-disable-next-line complexity
 function search(specifier: string, from: string, request: ImportKind, isExact: boolean): string {
   if (isExact && PATH.test(specifier)) return exactFile(fileURLToPath(new URL(specifier, pathToFileURL(from))), from);
   const wanted = specifier.startsWith("file:") ? fileURLToPath(specifier) : specifier;
@@ -98,14 +97,19 @@ function search(specifier: string, from: string, request: ImportKind, isExact: b
   const found = builtin?.resolved ?? path?.replace(/\?.*$/, "");
   if (found !== undefined && isTyped && TYPESCRIPT.test(found)) inheritTsconfig(found, from);
   if (found !== undefined) return found;
+  throw translateError(error, specifier, from, request);
+}
+
+/** Returns the error that Node throws where the resolver reports `error`. */
+function translateError(error: string, specifier: string, from: string, request: ImportKind): Error {
   if (error.includes("is not exported") || error.includes('not defined by "exports"')) {
-    throw nodeError("ERR_PACKAGE_PATH_NOT_EXPORTED", `${error}, imported from ${from}`);
+    return nodeError("ERR_PACKAGE_PATH_NOT_EXPORTED", `${error}, imported from ${from}`);
   }
   if (specifier.startsWith("#") && error.includes("is not defined")) {
-    throw nodeError("ERR_PACKAGE_IMPORT_NOT_DEFINED", `${error}, imported from ${from}`, TypeError);
+    return nodeError("ERR_PACKAGE_IMPORT_NOT_DEFINED", `${error}, imported from ${from}`, TypeError);
   }
   const code = request === "import" ? "ERR_MODULE_NOT_FOUND" : "MODULE_NOT_FOUND";
-  throw nodeError(code, `Cannot find module '${specifier}' imported from ${from}`);
+  return nodeError(code, `Cannot find module '${specifier}' imported from ${from}`);
 }
 
 function resolverFor(

@@ -76,7 +76,6 @@ const DROP = 4;
 const LABEL_ROWS = 4;
 
 /** Computes the shapes that reach into a window of rows. */
-// oxlint-disable-next-line complexity
 export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): DiagramShapes {
   const { sequence, lanes, positions, first, end } = shown;
   const isInView = (each: SequenceArrow): boolean => each.start < end && each.end > first - 1;
@@ -91,8 +90,16 @@ export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): Diagra
     const lane = lanes.find(host);
     return lane === undefined ? [] : [{ x: lane.x, y: yOf(index, shown), record, steps, tone, hasArrow }];
   });
-  if (lanes.isCompact) return { height, bars, arrows, marks, labels: [] };
+  const labels = lanes.isCompact ? [] : placeLabels({ bars, arrows, marks }, shown, texts);
+  return { height, bars, arrows, marks, labels };
+}
 
+function placeLabels(
+  { bars, arrows, marks }: Pick<DiagramShapes, "bars" | "arrows" | "marks">,
+  shown: DiagramWindow,
+  texts: DiagramTexts,
+): DiagramShapes["labels"] {
+  const { sequence, lanes, first, end } = shown;
   const placer = new LabelPlacer(lanes.width);
   for (const { x, top, bottom, width } of bars) placer.avoidBar(x, top, bottom, width);
   for (const mark of marks) placer.avoidLine(mark, mark);
@@ -124,7 +131,7 @@ export function layOutDiagram(shown: DiagramWindow, texts: DiagramTexts): Diagra
       if (placer.placeBeside(texts.ofBar(bar), BARS[bar.kind].tone, { x, y: yOf(index, shown) }, sides)) break;
     }
   }
-  return { height, bars, arrows, marks, labels: placer.labels };
+  return placer.labels;
 }
 
 function yOf(position: RowPosition, { positions, first }: DiagramWindow): number {

@@ -43,15 +43,18 @@ export class FindingNames {
     return name === undefined || name === finding.kind ? finding : { ...finding, name };
   }
 
-  // oxlint-disable-next-line complexity
   private choose(finding: Finding): FindingName | undefined {
-    const { kind, operation, host, promise } = finding;
     const harm = this.harms.find(({ evidence }) => isSame(evidence.finding, finding));
     if (harm?.harm === "offline") return "offline";
     // Shrinking leaves a single lost write, so a broken promise would change its name on the way to its case.
     if (harm?.all === true && harm.allowed) return "lost-all";
     // A load may have thousands of stale reads, which are not worth examining again if the design allows them.
     if (harm?.harm === "stale-reads" && harm.allowed) return "outdated-read";
+    return this.nameByKind(finding);
+  }
+
+  private nameByKind(finding: Finding): FindingName | undefined {
+    const { kind, operation, host, promise } = finding;
     switch (kind) {
       case "node-crashed":
         return hasFailedToRestart(finding, this.evidence) ? "no-start" : undefined;
