@@ -3,7 +3,7 @@
 import type { Duration } from "../host/time.ts";
 import { memberUseOf } from "../topologies/definition/members.ts";
 import { nodeNames } from "../topologies/replication/local-disks.ts";
-import type { NodePlacement, Placement } from "../topologies/definition/placement.ts";
+import { listUngrouped, type NodePlacement, type Placement } from "../topologies/definition/placement.ts";
 import { protocolOf, type Protocol } from "../topologies/definition/protocol.ts";
 import type { ClusterConfig, ClusterSettings, Topology } from "../topologies/definition/topology.ts";
 import { leaderSitesOf, placedMembersOf, type Member } from "./sites/sites.ts";
@@ -155,7 +155,7 @@ export function machinesOf(topology: Topology, system: System): number {
 export function replicasOf(topology: Topology, system: System): number {
   const cluster = clusterOf(topology, system);
   const witnesses = Number(cluster.settings?.["witnesses"] ?? 0);
-  return (topology.copies?.(cluster) ?? topology.place(cluster).nodes.length) - witnesses - 1;
+  return (topology.copies?.(cluster) ?? listUngrouped(topology.place(cluster)).length) - witnesses - 1;
 }
 
 /** Whether no node of a design is limited to some of the shards. */
@@ -171,8 +171,9 @@ export function readsAtAnyNode(topology: Topology): boolean {
 
 /** Returns how many disks store each part of the data. Machines with a shared disk use the same copy. */
 export function copiesOf(topology: Topology, system: System): number {
-  const own = placementOf(topology, system).nodes.filter(hasOwnDisk).length;
-  return Math.max(1, Math.min(own, replicasOf(topology, system) + 1));
+  const { nodes } = placementOf(topology, system);
+  const inGroups = nodes.filter(({ group }) => group !== undefined).length;
+  return Math.max(1, Math.min(nodes.filter(hasOwnDisk).length, replicasOf(topology, system) + 1 + inGroups));
 }
 
 /** Returns how much of the data one machine of a design stores. */

@@ -7,6 +7,7 @@ import type { Scenario } from "../runs/scenario.ts";
 import { firstPlans } from "../runs/plans/scenario-fit.ts";
 import { missingOperations } from "../runs/plans/supported-operations.ts";
 import { topologies } from "../scenarios/catalogue.ts";
+import { NODES } from "../topologies/definition/placement.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
@@ -33,8 +34,18 @@ export function checkPlans(path: string, scenario: Scenario, designs: readonly T
       const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: problem });
       throw new UsageError(text("scenario-file", { path }, { reason }));
     }
-    if (designs.length > 0) checkActions(path, plan, designs);
+    if (designs.length === 0) continue;
+    checkActions(path, plan, designs);
+    checkGroups(path, plan, designs);
   }
+}
+
+/** @throws UsageError if a fault is aimed at a group of machines that none of the designs has */
+function checkGroups(source: string, { faults }: Plan, designs: readonly Topology[]): void {
+  const known = new Set(designs.flatMap(({ faultModel }) => [...(faultModel.groups?.keys() ?? [NODES])]));
+  const group = faults.find(({ on }) => on.group !== undefined && !known.has(on.group))?.on.group;
+  if (group !== undefined)
+    throw new UsageError(text("error-unknown-group", { source, group, names: [...known].join(", ") }));
 }
 
 /**

@@ -70,7 +70,7 @@ export function durabilityOf(
   { promises, faultModel }: Topology,
   failures: readonly FailureKind[],
 ): Guarantees["durability"] {
-  if (failures.includes("disk") && !faultModel.within.has("wipe")) return "one-copy";
+  if (failures.includes("disk") && (faultModel.within.get("wipe") ?? 0) === 0) return "one-copy";
   const keeps = promises.some((promise) => promise.property === "durable" && promise.except === undefined);
   return keeps ? "keeps-writes" : "loses-tail";
 }

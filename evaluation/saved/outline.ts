@@ -25,7 +25,13 @@ export const outlineSchema = v.object({
   isRealProgram: v.exactOptional(v.boolean()),
   /** The protocol, the machines, and the copies of each shard, on the system that the design was measured on. */
   protocol: v.exactOptional(protocolSchema),
-  nodes: v.array(v.object({ name: v.string(), mounts: v.array(v.picklist(["local", "shared"])) })),
+  nodes: v.array(
+    v.object({
+      name: v.string(),
+      mounts: v.array(v.picklist(["local", "shared"])),
+      group: v.exactOptional(v.string()),
+    }),
+  ),
   sharedDisk: v.nullable(v.string()),
   copies: v.nullable(natural),
 });
@@ -44,7 +50,11 @@ export function outlineOf(topology: Topology, system: System): Outline {
     ...(topology.leaderless === true && { leaderless: true }),
     ...(realProgramOf(topology) !== undefined && { isRealProgram: true }),
     protocol: protocolOn(topology, system),
-    nodes: nodes.map(({ name, mounts }) => ({ name, mounts: [...mounts] })),
+    nodes: nodes.map(({ name, mounts, group }) => ({
+      name,
+      mounts: [...mounts],
+      ...(group !== undefined && { group }),
+    })),
     sharedDisk: sharedDisk ?? null,
     copies: topology.copies?.(clusterOf(topology, system)) ?? null,
   };

@@ -1,6 +1,12 @@
 import { expect, test } from "vitest";
+import { durabilityOf } from "../../../evaluation/choice/guarantees.ts";
+import { copiesOf, machinesOf, replicasOf } from "../../../evaluation/deployment.ts";
+import { outlinedDesign, outlineOf } from "../../../evaluation/saved/outline.ts";
+import { DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
+import { checkPlans } from "../../../loading/check-fit.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../../runs/faults/fault.ts";
+import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
 import { completeTopology, MILLISECOND, SECOND, tolerates, toleratesLostDisks } from "../../../topologies/index.ts";
 import type { Design, FaultModel, MachineGroup } from "../../../topologies/index.ts";
 import { clientDoing, planOf, read, runOn } from "../../runs/support/scripted.ts";
@@ -97,6 +103,14 @@ test("a log server that never gets ready after a restart breaks the promise of p
   expect(JSON.stringify(findings)).toContain("log-3");
 });
 
+test("the figures count all machines and disks but only the nodes as replicas, also from saved measurements", () => {
+  const design = completeTopology(designWith({ faultModel: tolerates("kill") }));
+  for (const each of [design, outlinedDesign(outlineOf(design, DEFAULT_SYSTEM))]) {
+    expect([machinesOf, copiesOf, replicasOf].map((count) => count(each, DEFAULT_SYSTEM))).toEqual([6, 6, 2]);
+    expect(durabilityOf(each, ["disk"])).toBe("one-copy");
+  }
+});
+
 test("a design that was completed before keeps its groups once", () => {
   const { nodes } = checkedTopology("./twice.mjs", completeTopology(designWith({}))).place(CLUSTER);
   expect(nodes.map(({ name }) => name)).toEqual(["node-1", "node-2", "log-1", "log-2", "log-3"]);
@@ -115,4 +129,13 @@ test.each([
   ],
 ])("the groups %j are refused", (groups, problem) => {
   expect(() => checkedTopology("./wrong.mjs", { ...designWith({}), groups })).toThrow(problem);
+});
+
+test("a scenario that aims at an unknown group is refused", () => {
+  const plan = () => ({
+    clients: [clientDoing("client", [read("a")])],
+    faults: [{ fault: "kill", on: inGroup("logs", 0) }],
+  });
+  const check = () => checkPlans("./mine.mjs", completeScenario({ plan }, "mine"), [completeTopology(designWith({}))]);
+  expect(check).toThrow(saying("error-unknown-group", { group: "logs", names: "node, log" }));
 });

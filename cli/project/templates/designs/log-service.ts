@@ -36,6 +36,8 @@ export default defineDesign({
   settings: SETTINGS,
   opensEngine: true,
   failover: true,
+  // The advice of `faultline compare --system` calculates with this. The majorities are those of the log servers.
+  protocol: { writeQuorum: "majority", reads: "majority", replicaReads: "local", failover: "majority" },
 
   // All nodes may lose their disks, but only one log server.
   serve: startNode,
