@@ -64,6 +64,7 @@ export const PAGES = {
         "defineDesign",
         "Design",
         "Topology",
+        "Protocol",
         "ReportState",
         "Role",
         "ClusterConfig",

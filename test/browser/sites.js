@@ -63,8 +63,7 @@ export async function describeSites({ check, checkAccess, faultline, say, open, 
   await page.waitForSelector("progress", { state: "detached" });
   check("an edit ends the simulation", await button("site-form-confirm").isEnabled());
   await button("site-form-confirm").click();
-  await page.waitForSelector("progress");
-  await page.waitForSelector("progress", { state: "detached" });
+  await page.waitForSelector(".sites-confirm:disabled");
   const badge = await page.locator(".sites-source").textContent();
   check(
     "an answer whose throughput is still estimated is only partly simulated",
