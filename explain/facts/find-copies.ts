@@ -2,6 +2,7 @@ import { partitionPoint } from "../../host/partition-point.ts";
 import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
+import { hasTrait } from "./event-kinds.ts";
 import { lookUp, termAt, type DatabaseState, type Insides, type Sample, type StoreHistory } from "./insides.ts";
 import { COPY_STATES, copyAt, hasCopy, type CopyChange, type CopyState } from "./copy-record.ts";
 import { isLeading } from "./leaders.ts";
@@ -174,7 +175,7 @@ class NodeCopy {
       return "wipe";
     }
     if (isEvent(data, "host-started")) this.isDown = false;
-    if (isEvent(data, "sync-lied", "write-lost", "write-misdirected", "disk-restored")) this.isDiskFaulty = true;
+    if (hasTrait(data.kind, "voids-syncs")) this.isDiskFaulty = true;
     if (isEvent(data, "key-stored") && this.isCopy(data) && !sampleAt(this.store.replicatedLogs, this.event))
       this.hasGap ||= this.database.copy === "none";
     if (isCrash({ data }) || isEvent(data, "disk-restored")) {

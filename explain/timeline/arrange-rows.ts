@@ -1,7 +1,7 @@
 import { partitionPoint } from "../../host/partition-point.ts";
-import { type EventOf, type TraceKind } from "../../runs/events.ts";
-import { FILE_LOSSES } from "../../sim/fs/disk-events.ts";
+import type { EventOf } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { hasTrait } from "../facts/event-kinds.ts";
 import { isDown } from "../facts/outages.ts";
 import { isService } from "../facts/traffic.ts";
 import { Presence, type EventSelection } from "./event-selection.ts";
@@ -13,18 +13,6 @@ import { MAX_PROMPT_DELIVERY, type Transmission } from "./transmissions.ts";
 /** Hidden events get a row if they take this share of the time that the rows span, or if they are this many. */
 const MIN_GAP_SHARE = 0.05;
 const MIN_GAP_EVENTS = 100;
-
-/** The faults after which a node is not down. */
-const FAULTS: ReadonlySet<string> = new Set<TraceKind>([
-  "fault-began",
-  "host-paused",
-  "disk-server-crashed",
-  "bit-rotted",
-  "sync-lied",
-  "write-lost",
-  "write-misdirected",
-  ...FILE_LOSSES,
-]);
 
 const NO_STEPS: readonly number[] = [];
 
@@ -204,7 +192,7 @@ function toneOf(run: IndexedRun, record: number, found: Uint8Array): RowTone {
   if (run.harms.has(record)) return "harm";
   const message = run.messages.byRecord[record];
   const own = run.at(record);
-  if (message === undefined && (isDown(own) || FAULTS.has(own.data.kind))) return "fault";
+  if (message === undefined && (isDown(own) || hasTrait(own.data.kind, "fault"))) return "fault";
   if (found[record] === 1) return "followed";
   if (message === undefined) return "plain";
   const { sent, ended = sent, invoked = sent, answered = sent } = message;

@@ -1,39 +1,11 @@
-import { eventField, isEvent, type Padded, type RunEvent, type TraceKind } from "../../runs/events.ts";
+import { eventField, isEvent, type Padded, type RunEvent } from "../../runs/events.ts";
 import { listKinds } from "../../runs/faults/fault-table.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { ContentIndex } from "../contents/content-index.ts";
+import { hasTrait } from "../facts/event-kinds.ts";
 import { folderOf } from "../facts/file-calls.ts";
 import { isControlPacket, isKeepAlive, isService } from "../facts/traffic.ts";
 import { isOpeningPacket } from "./transmissions.ts";
-
-/** Events whose result has an event of its own. */
-const IMPLIED: ReadonlySet<string> = new Set<TraceKind>([
-  "adapter-returned",
-  "adapter-undecided",
-  "answer-relayed",
-  "connection-closed",
-  "connection-opened",
-  "database-closed",
-  "disk-crashed",
-  "disk-wiped",
-  "file-delete-started",
-  "flush-started",
-  "get-began",
-  "manifest-created",
-  "mark-reached",
-  "message-held",
-  "node-ready",
-  "recovery-finished",
-  "recovery-log-replayed",
-  "recovery-started",
-  "table-missing",
-  "table-opened",
-  "wal-created",
-]);
-
-/** The calls with which a database or a log maintains its files. */
-const FILE_CALLS =
-  /^(file-(created|linked|renamed|unlinked|truncated|synced)|files-exchanged|range-synced|directory-\w+|lock-(taken|released))$/;
 
 const TRACED_BY_MACHINE: ReadonlySet<unknown> = new Set(listKinds(({ isTracedByMachine }) => isTracedByMachine));
 
@@ -65,7 +37,7 @@ export function bookkeepingOf(
   // oxlint-disable-next-line complexity
   return ({ index, host, data: traced }) => {
     const data = traced as Padded<RunEvent>;
-    if (IMPLIED.has(data.kind)) return true;
+    if (hasTrait(data.kind, "implied")) return true;
     if (isControlPacket(data)) return !hinderedOpenings.has(data.number);
     switch (data.kind) {
       case "message-sent":
@@ -98,7 +70,7 @@ export function bookkeepingOf(
         // To open a path for a WASI program, Faultline first tries whether it is a file.
         if (data.injected === false && data.code === "EISDIR" && ownPaths.has(data.path)) return true;
         const isProbe = data.injected === false && (data.code === "ENOENT" || data.code === "EEXIST");
-        if (!withDatabase.has(host) || ownPaths.has(data.path) || !(isProbe || FILE_CALLS.test(data.kind)))
+        if (!withDatabase.has(host) || ownPaths.has(data.path) || !(isProbe || hasTrait(data.kind, "file-call")))
           return false;
         const content = data.kind === "file-synced" ? contents.of(index) : undefined;
         return (content?.writes ?? content?.calledAt) === undefined;

@@ -6,7 +6,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { contentText } from "../contents/content-text.ts";
 import { baseName } from "../contents/formats/files.ts";
 import { causalFuture, causalPast } from "../facts/causality.ts";
-import { isFailureEvent } from "../facts/event-kinds.ts";
+import { hasTrait } from "../facts/event-kinds.ts";
 import { isCrash } from "../facts/outages.ts";
 import type { IndexedRun } from "./indexed-run.ts";
 import { filesIn, fullFileName, keysIn, writesIn } from "./mentions.ts";
@@ -209,5 +209,5 @@ function isLabelledWith({ index, time }: TraceRecord, text: string): boolean {
 function isFailure(data: TraceRecord["data"]): boolean {
   // A compare-and-set that found another value has been answered.
   if (isEvent(data, "client-refused")) return data.code !== "mismatch";
-  return isCrash({ data }) || isFailureEvent(data.kind);
+  return isCrash({ data }) || hasTrait(data.kind, "failure");
 }

@@ -1,6 +1,7 @@
 import { isOfEngine } from "../../../engine/base/events.ts";
 import { Weight, type Clue } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
+import { hasTrait } from "../../facts/event-kinds.ts";
 import { beginsWith, findBeginning, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { commandsIn, isCommand } from "./shard-steps.ts";
 import type { ToldRun } from "../told-run.ts";
@@ -8,26 +9,12 @@ import type { Subject } from "./state-steps.ts";
 
 /** Chooses the events that bear on a finding about the state of nodes. */
 
-/** The events in which a node loses data, or gets other data than are on the disk. */
-const SETBACKS = [
-  "bit-rotted",
-  "damage-read",
-  "write-lost",
-  "write-misdirected",
-  "sync-lied",
-  "write-back-lost",
-  "stale-",
-  "log-truncated",
-  "rewound",
-  "full-sync-installed",
-] as const;
-
 /** Returns the last losses of the nodes concerned, and of the node whose message they were reacting to. */
 export function setbackClues(run: ToldRun, { at, group }: Subject, hosts: readonly string[]): Clue[] {
   const sender = arrivalBehind(run.trace, at)?.data.from;
   const past = recordsIn(run, 0, at.time).filter(({ data }) => [group, undefined].includes(data.group));
   const own = past.filter(({ host }) => hosts.includes(host) || host === sender);
-  const setbacks = own.filter((record) => beginsWith(record, ...SETBACKS) && record.data.lsn !== 0);
+  const setbacks = own.filter(({ data }) => hasTrait(data.kind, "setback") && data.lsn !== 0);
   return latestKinds(setbacks, 2).map((record) => ({ record, weight: Weight.IMPORTANT }));
 }
 

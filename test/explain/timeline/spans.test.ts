@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { isFailureEvent } from "../../../explain/facts/event-kinds.ts";
+import { hasTrait } from "../../../explain/facts/event-kinds.ts";
 import { findSpans } from "../../../explain/timeline/spans.ts";
 import { traceOf, type Told } from "../support/trace-of.ts";
 
@@ -64,8 +64,7 @@ describe("spans", () => {
 });
 
 test("an unknown kind of event is a failure by its ending, but a probe for a file is none", () => {
-  expect(["unheard-of", "thing-failed", "open-failed", "bit-rotted"].filter(isFailureEvent)).toEqual([
-    "thing-failed",
-    "bit-rotted",
-  ]);
+  expect(
+    ["unheard-of", "thing-failed", "open-failed", "bit-rotted"].filter((kind) => hasTrait(kind, "failure")),
+  ).toEqual(["thing-failed", "bit-rotted"]);
 });
