@@ -168,13 +168,13 @@ export class CrashTally extends ProgressLine {
     const lines: string[] = [];
     for (const [name, { claim }] of CALL_FAULTS) {
       const counts = byFault.get(name);
-      if (counts !== undefined && (claim === "told" || claim === "harmless"))
+      if (counts !== undefined && (claim === "reported" || claim === "harmless"))
         lines.push(`${name} ${formatCount(counts.struck)}`);
     }
     if (lines.length > 0) writeIndented(out, lines.join(", "), INDENT);
     for (const [name, { claim }] of CALL_FAULTS) {
       const counts = byFault.get(name);
-      if (counts === undefined || claim === "told" || claim === "harmless") continue;
+      if (counts === undefined || claim === "reported" || claim === "harmless") continue;
       const [struck, kept] = [formatCount(counts.struck), formatCount(counts.kept)];
       const [noticed, excused] = [formatCount(counts.noticed), formatCount(counts.excused)];
       const text = out.say("crash-fault-outcomes", { fault: name, struck, kept, noticed, excused });

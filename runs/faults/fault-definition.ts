@@ -8,7 +8,7 @@ import type { FaultKind } from "../../topologies/definition/fault-model.ts";
 import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts";
 import type { Build } from "../../topologies/definition/topology.ts";
 import type { Conditions } from "./conditions.ts";
-import type { StruckDisk } from "./disk-faults.ts";
+import type { StruckDisk } from "./disk-effects.ts";
 import type { Effect } from "./effect.ts";
 import type { StopProcedure } from "./graceful-stop.ts";
 import type { Hosts } from "./network-faults.ts";

@@ -148,14 +148,27 @@ export type DiskFault =
   | BitRotFault
   | DeviceLostFault;
 
-/** The calls that each kind of fault can strike; undefined for all. */
-export const STRUCK_CALLS: Readonly<Record<DiskFault["kind"], readonly DiskCall[] | undefined>> = {
-  error: undefined,
-  short: ["pread", "pwrite"],
-  "sync-failure": ["fsync"],
-  "lying-sync": ["fsync"],
-  "lost-write": ["pwrite"],
-  "misdirected-write": ["pwrite"],
-  "bit-rot": ["pread"],
-  "device-lost": undefined,
+/**
+ * - `reported`: the call fails.
+ * - `harmless`: the call does less than was asked, and says so.
+ * - `silent-loss`: the disk reports data as durable that is not.
+ * - `silent-damage`: the disk may also destroy other data, without any error.
+ */
+export type FaultOutcome = "reported" | "harmless" | "silent-loss" | "silent-damage";
+
+interface DiskFaultTraits {
+  /** The calls that it can strike. Default: all. */
+  readonly calls?: readonly DiskCall[];
+  readonly outcome: FaultOutcome;
+}
+
+export const DISK_FAULT_TRAITS: Readonly<Record<DiskFault["kind"], DiskFaultTraits>> = {
+  error: { outcome: "reported" },
+  short: { calls: ["pread", "pwrite"], outcome: "harmless" },
+  "sync-failure": { calls: ["fsync"], outcome: "reported" },
+  "device-lost": { outcome: "reported" },
+  "lying-sync": { calls: ["fsync"], outcome: "silent-loss" },
+  "lost-write": { calls: ["pwrite"], outcome: "silent-loss" },
+  "misdirected-write": { calls: ["pwrite"], outcome: "silent-damage" },
+  "bit-rot": { calls: ["pread"], outcome: "silent-damage" },
 };

@@ -1,15 +1,12 @@
 import { applyToRange, type DataEntry } from "./data-entry.ts";
+import type { DiskFault } from "./disk-fault.ts";
 import type { FileBytes } from "./file-bytes.ts";
 import { PAGE_BYTES } from "./page.ts";
 
 /** A range on the disk whose bytes differ from what was written there. */
 export interface Damage {
-  /**
-   * - `bit-rot`: a bit has flipped.
-   * - `lost-write`, `misdirected-write`: a write to this place did not reach it.
-   * - `overwritten`: a write meant for another place landed here.
-   */
-  readonly kind: "bit-rot" | "lost-write" | "misdirected-write" | "overwritten";
+  /** The fault that has struck this place, or `overwritten` if a write meant for another place has landed here. */
+  readonly kind: DiskFault["kind"] | "overwritten";
   readonly inode: number;
   /** Position of the first damaged byte in the file. */
   readonly position: number;
@@ -94,7 +91,7 @@ export class DurableImage {
   }
 
   /** Skips a write that the operating system believes to be done. */
-  lose(entry: DataEntry, kind: "lost-write" | "misdirected-write", inode: number, event: number): void {
+  lose(entry: DataEntry, kind: DiskFault["kind"], inode: number, event: number): void {
     const { position, length, slab, start } = entry;
     if (slab === undefined) {
       this.apply({ ...entry, fate: undefined });

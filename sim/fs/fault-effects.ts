@@ -2,7 +2,7 @@ import type { RandomStream } from "../../host/random.ts";
 import type { DataEntry, WriteFate } from "./data-entry.ts";
 import type { DiskEvent } from "./disk-events.ts";
 import { canStrike, INJECTED_ERRORS, type DiskFault, type SyncFailureFault } from "./disk-fault.ts";
-import type { ActiveFault } from "./disk-faults.ts";
+import type { ActiveFault } from "./fault-rules.ts";
 import type { Damage, DurableImage } from "./durable-image.ts";
 import { Errno } from "./errno.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";

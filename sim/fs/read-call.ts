@@ -1,5 +1,5 @@
 import type { DiskFault } from "./disk-fault.ts";
-import type { ActiveFault } from "./disk-faults.ts";
+import type { ActiveFault } from "./fault-rules.ts";
 import { affects } from "./fault-effects.ts";
 import type { FileInode } from "./inode.ts";
 import { LocalCall, type CallTarget } from "./local-call.ts";

@@ -1,6 +1,6 @@
 import { traceDisk } from "./disk-events.ts";
 import type { DiskFault } from "./disk-fault.ts";
-import type { ActiveFault } from "./disk-faults.ts";
+import type { ActiveFault } from "./fault-rules.ts";
 import { Errno } from "./errno.ts";
 import { affects } from "./fault-effects.ts";
 import type { DirectoryInode, FileInode } from "./inode.ts";

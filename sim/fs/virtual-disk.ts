@@ -3,7 +3,7 @@
  * a device (`device-queue.ts`). It becomes durable only through a sync or the background write-back (`write-back.ts`).
  * At a power loss, `crash.ts` decides which of the other changes survive, whole or torn.
  *
- * Nodes reach the disk through `local-file-system.ts`. `disk-faults.ts` injects errors.
+ * Nodes reach the disk through `local-file-system.ts`. `fault-rules.ts` injects errors.
  */
 import type { DiskImageEntry } from "../../host/disk-image.ts";
 import type { FileSystem, Watcher, WatchEvent } from "../../host/file-system.ts";
@@ -23,7 +23,7 @@ import { DeviceQueue } from "./device-queue.ts";
 import { DiskCounters } from "./disk-counters.ts";
 import { traceDisk, type DiskEvent } from "./disk-events.ts";
 import type { DiskCall } from "./disk-fault.ts";
-import { DiskFaults } from "./disk-faults.ts";
+import { FaultRules } from "./fault-rules.ts";
 import { writeImage } from "./disk-image.ts";
 import { NVME, type DiskProfile } from "./disk-profile.ts";
 import type { DirectoryInode } from "./inode.ts";
@@ -87,7 +87,7 @@ export class VirtualDisk implements MountableDisk {
   readonly kernel: Kernel;
   readonly queue: DeviceQueue;
   readonly counters = new DiskCounters();
-  readonly faults: DiskFaults;
+  readonly faults: FaultRules;
   readonly media: Media;
   readonly gate: StallGate;
   readonly locks = new LockTable<FileLock>();
@@ -123,7 +123,7 @@ export class VirtualDisk implements MountableDisk {
       this.report(event);
     };
     this.queue = new DeviceQueue(kernel, options.profile ?? NVME, kernel.random(`disk/${name}/latency`));
-    this.faults = new DiskFaults(kernel, name, report);
+    this.faults = new FaultRules(kernel, name, report);
     this.media = new Media(() => this.volume, kernel.random(`disk/${name}/media`), report);
     this.gate = new StallGate(kernel);
     this.watchers = new Watchers(kernel);

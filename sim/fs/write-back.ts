@@ -4,7 +4,7 @@ import type { Duration } from "../../host/time.ts";
 import { EventKind } from "../event-kind.ts";
 import type { Kernel } from "../kernel.ts";
 import { filesInOrder } from "./power-loss/crash-choice.ts";
-import type { DiskFaults } from "./disk-faults.ts";
+import type { FaultRules } from "./fault-rules.ts";
 import type { DeviceQueue } from "./device-queue.ts";
 import type { StallGate } from "./stall-gate.ts";
 import type { Volume } from "./volume.ts";
@@ -25,7 +25,7 @@ export class WriteBack {
   private readonly volume: Volume;
   private readonly queue: DeviceQueue;
   private readonly gate: StallGate;
-  private readonly faults: DiskFaults;
+  private readonly faults: FaultRules;
   private readonly options: WriteBackOptions;
   private readonly random: RandomStream;
   private pending = false;
@@ -35,7 +35,7 @@ export class WriteBack {
     volume: Volume,
     queue: DeviceQueue,
     gate: StallGate,
-    faults: DiskFaults,
+    faults: FaultRules,
     options: WriteBackOptions,
     random: RandomStream,
   ) {

@@ -1,7 +1,7 @@
 import { DIRECT_ALIGNMENT } from "../../host/file-arguments.ts";
 import { traceDisk } from "./disk-events.ts";
 import type { DiskFault } from "./disk-fault.ts";
-import type { ActiveFault } from "./disk-faults.ts";
+import type { ActiveFault } from "./fault-rules.ts";
 import { BufferInFlightError, Errno } from "./errno.ts";
 import { affects } from "./fault-effects.ts";
 import type { FileInode } from "./inode.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import type { FaultRule } from "../../sim/fs/disk-faults.ts";
+import type { FaultRule } from "../../sim/fs/fault-rules.ts";
 import { VirtualDisk } from "../../sim/fs/virtual-disk.ts";
 import { SimulatedNetwork } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";

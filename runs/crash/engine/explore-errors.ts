@@ -150,7 +150,7 @@ export class ErrorExplorer {
     const { call, text, promised, volume } = point;
     // An error that is reported only once, and to a reader, never reaches the writer.
     const isHidden = struck.fault === "sync-failure:reported-once" && calls[struck.call - 1]?.syncsForReader === true;
-    const claim = isHidden ? "betrayed" : callFault(struck.fault).claim;
+    const claim = isHidden ? "silent-loss" : callFault(struck.fault).claim;
     const tried = (outcome: readonly number[] | undefined): SimulatedProcess => {
       const copy = copyVolume(volume, this.line.kernel);
       const powerLost = outcome !== undefined;
@@ -191,7 +191,7 @@ export class ErrorExplorer {
  */
 function showsLater({ fault }: InjectedFault): boolean {
   const { claim } = callFault(fault);
-  return claim === "betrayed" || claim === "damaged";
+  return claim === "silent-loss" || claim === "silent-damage";
 }
 
 /** Selects the crash points to try after a fault. */

@@ -24,7 +24,7 @@ export function judgeStruckRun(claim: Claim, recording: WorkloadRecording, mustR
   const { problems, errors, reported } = recording;
   const wrong = [...problems];
   switch (claim) {
-    case "told":
+    case "reported":
       if (mustReport && errors.length === 0 && reported.length === 0) {
         wrong.push(problemOf("unreported"));
       }
@@ -32,8 +32,8 @@ export function judgeStruckRun(claim: Claim, recording: WorkloadRecording, mustR
     case "harmless":
       for (const error of errors) wrong.push(problemOf("short-transfer", { error: describeError(error) }));
       break;
-    case "betrayed":
-    case "damaged":
+    case "silent-loss":
+    case "silent-damage":
       for (const error of errors) {
         if (!reportsDamage(error)) wrong.push(problemOf("other-error", { error: describeError(error) }));
       }
@@ -70,7 +70,7 @@ export function judgeAfterFault(
   const min = powerLost ? promised.durable : promised.acknowledged;
   const problem = judge(recovered, ledger, promised, min);
   if (problem === undefined) return { kind: "kept" };
-  if (claim === "told" || claim === "harmless") return { kind: "wrong", problem };
+  if (claim === "reported" || claim === "harmless") return { kind: "wrong", problem };
   const { content, later, checkpoints, error } = recovered;
   const afterPowerLoss = floorOf(claim, before);
   // Everything returned must be correct, even if an error followed.
@@ -94,5 +94,5 @@ export function judgeAfterFault(
 }
 
 function floorOf(claim: Claim, before: Promised = NOTHING_PROMISED): number {
-  return claim === "damaged" ? 0 : before.durable;
+  return claim === "silent-damage" ? 0 : before.durable;
 }

@@ -4,7 +4,7 @@ import type { Drain } from "../../../host/drain.ts";
 import { MARK_REACHED } from "../../../host/mark.ts";
 import { copyVolume } from "../../../sim/fs/copy-volume.ts";
 import type { DiskFault } from "../../../sim/fs/disk-fault.ts";
-import type { ActiveFault } from "../../../sim/fs/disk-faults.ts";
+import type { ActiveFault } from "../../../sim/fs/fault-rules.ts";
 import type { SlabPool } from "../../../sim/fs/slab.ts";
 import { Volume, type CrashModel } from "../../../sim/fs/volume.ts";
 import type { TraceRecord, TraceSink } from "../../../sim/trace.ts";

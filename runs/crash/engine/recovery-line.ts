@@ -1,7 +1,7 @@
 import type { Drain } from "../../../host/drain.ts";
 import type { Host } from "../../../host/host.ts";
 import { describeError } from "../../../sim/failure.ts";
-import type { DiskFaults } from "../../../sim/fs/disk-faults.ts";
+import type { FaultRules } from "../../../sim/fs/fault-rules.ts";
 import { NVME } from "../../../sim/fs/disk-profile.ts";
 import type { SlabPool } from "../../../sim/fs/slab.ts";
 import type { CrashModel, Volume } from "../../../sim/fs/volume.ts";
@@ -75,7 +75,7 @@ export class RecoveryLine {
   }
 
   /** The disk faults of the current process. */
-  get faults(): DiskFaults {
+  get faults(): FaultRules {
     return this.disk.faults;
   }
 

@@ -7,7 +7,7 @@ import { drift, stepClock } from "../machine-faults.ts";
 const clockStep = setting(whole, [-3_600_000_000, -5_000_000, -20_000, 20_000, 5_000_000, 3_600_000_000], 5_000_000);
 
 /** The kinds of faults that make the clocks of a running machine wrong. */
-export const CLOCK_FAULTS = {
+export const CLOCK_KINDS = {
   "clock-skew": fault({
     strikes: "clock",
     delay: undefined,

@@ -1,7 +1,8 @@
 import * as v from "valibot";
+import type { DiskFault } from "../../../sim/fs/disk-fault.ts";
 import { natural, perMillion } from "../../plans/basic-schemas.ts";
-import { crashServer, failCalls, fill, loseLocks, rot, slow, stall } from "../disk-faults.ts";
-import { fault, setting, type SomeFaults } from "../fault-definition.ts";
+import { crashServer, failCalls, fill, loseLocks, rot, slow, stall } from "../disk-effects.ts";
+import { fault, setting, type FaultDefinition, type SomeFaults } from "../fault-definition.ts";
 
 /** A disk that does everything a million times slower would not finish one call within a run. */
 const SLOWEST = 1_000_000;
@@ -12,8 +13,22 @@ const someCalls = setting(perMillion, [20_000, 200_000, 1_000_000], 1_000_000);
 /** The most calls that the fault strikes on each disk. Default: no limit. */
 const mostCalls = setting(v.optional(v.pipe(natural, v.minValue(1))), []);
 
+/** Defines a fault that lets some calls succeed although their data does not reach its place on the disk. */
+function silentFault(injected: DiskFault): FaultDefinition<"disk", { perMillion: typeof someCalls }> {
+  return fault({
+    strikes: "disk",
+    delay: undefined,
+    losesRecentChanges: false,
+    isCleanFailure: () => false,
+    damage: "possible",
+    failsCalls: false,
+    settings: { perMillion: someCalls },
+    strike: (disk, { perMillion }) => failCalls(disk, injected, perMillion),
+  });
+}
+
 /** The kinds of faults that strike a disk in use, or the server of a shared disk. */
-export const DISK_FAULTS = {
+export const DISK_KINDS = {
   "disk-error": fault({
     strikes: "disk",
     delay: undefined,
@@ -70,36 +85,9 @@ export const DISK_FAULTS = {
     strike: (disk, { perMillion, followsLinux = false }) =>
       failCalls(disk, { kind: "short", followsLinux }, perMillion),
   }),
-  "lying-sync": fault({
-    strikes: "disk",
-    delay: undefined,
-    losesRecentChanges: false,
-    isCleanFailure: () => false,
-    damage: "possible",
-    failsCalls: false,
-    settings: { perMillion: someCalls },
-    strike: (disk, { perMillion }) => failCalls(disk, { kind: "lying-sync" }, perMillion),
-  }),
-  "lost-write": fault({
-    strikes: "disk",
-    delay: undefined,
-    losesRecentChanges: false,
-    isCleanFailure: () => false,
-    damage: "possible",
-    failsCalls: false,
-    settings: { perMillion: someCalls },
-    strike: (disk, { perMillion }) => failCalls(disk, { kind: "lost-write" }, perMillion),
-  }),
-  "misdirected-write": fault({
-    strikes: "disk",
-    delay: undefined,
-    losesRecentChanges: false,
-    isCleanFailure: () => false,
-    damage: "possible",
-    failsCalls: false,
-    settings: { perMillion: someCalls },
-    strike: (disk, { perMillion }) => failCalls(disk, { kind: "misdirected-write" }, perMillion),
-  }),
+  "lying-sync": silentFault({ kind: "lying-sync" }),
+  "lost-write": silentFault({ kind: "lost-write" }),
+  "misdirected-write": silentFault({ kind: "misdirected-write" }),
   "device-lost": fault({
     strikes: "disk",
     delay: undefined,

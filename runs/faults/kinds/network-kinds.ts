@@ -39,7 +39,7 @@ const singleReply = v.strictObject({
 });
 
 /** The kinds of faults that strike links, packets and messages. */
-export const NETWORK_FAULTS = {
+export const NETWORK_KINDS = {
   partition: fault({
     strikes: "network",
     causesOutage: true,

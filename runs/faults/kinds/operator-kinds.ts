@@ -21,7 +21,7 @@ function restartWith(build: Build): FaultDefinition<"process"> {
 }
 
 /** The kinds of faults that an operator causes on purpose. */
-export const OPERATOR_FAULTS = {
+export const OPERATOR_KINDS = {
   operator: fault({
     strikes: "node",
     delay: undefined,

@@ -2,7 +2,7 @@ import * as v from "valibot";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import { KEPT_PARTS } from "../../../sim/fs/power-loss/kept-part.ts";
 import { name, natural } from "../../plans/basic-schemas.ts";
-import { crashServer, restoreServer, stall, wipeServer } from "../disk-faults.ts";
+import { crashServer, restoreServer, stall, wipeServer } from "../disk-effects.ts";
 import { fault, setting, type SomeFaults } from "../fault-definition.ts";
 import { bringDown, killClientProgram, pause, restore, suspend } from "../machine-faults.ts";
 import { strikeProgram } from "../program-faults.ts";
@@ -10,7 +10,7 @@ import { strikeProgram } from "../program-faults.ts";
 const WALL_CLOCKS = ["jumps", "stops"] as const;
 
 /** The kinds of faults that end or halt a process without warning. */
-export const PROCESS_FAULTS = {
+export const PROCESS_KINDS = {
   kill: fault({
     strikes: "process",
     crash: true,

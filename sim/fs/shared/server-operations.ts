@@ -1,7 +1,7 @@
 import type { Kernel } from "../../kernel.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
 import { canStrike, INJECTED_ERRORS, ONLY_EIO, type DiskFault, type InjectedError } from "../disk-fault.ts";
-import type { ActiveFault } from "../disk-faults.ts";
+import type { ActiveFault } from "../fault-rules.ts";
 import { Errno } from "../errno.ts";
 import { FaultEffects, affects } from "../fault-effects.ts";
 import type { AnyInode, DirectoryInode, FileInode } from "../inode.ts";

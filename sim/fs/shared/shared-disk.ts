@@ -21,7 +21,7 @@ import { cutPower } from "../power-loss/cut-power.ts";
 import { DeviceQueue } from "../device-queue.ts";
 import { DiskCounters } from "../disk-counters.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
-import { DiskFaults } from "../disk-faults.ts";
+import { FaultRules } from "../fault-rules.ts";
 import { writeImage } from "../disk-image.ts";
 import { NETWORK, NVME } from "../disk-profile.ts";
 import { Media } from "../media.ts";
@@ -110,7 +110,7 @@ export class SharedDisk implements MountableDisk {
   readonly volume: Volume;
   readonly queue: DeviceQueue;
   readonly counters = new DiskCounters();
-  readonly faults: DiskFaults;
+  readonly faults: FaultRules;
   readonly media: Media;
   readonly gate: StallGate;
   readonly server: SharedServer;
@@ -133,7 +133,7 @@ export class SharedDisk implements MountableDisk {
     const report = (event: DiskEvent): void => {
       this.report(this.server.host, event);
     };
-    this.faults = new DiskFaults(kernel, name, report);
+    this.faults = new FaultRules(kernel, name, report);
     this.media = new Media(() => this.volume, kernel.random(`disk/${name}/media`), report);
     this.gate = new StallGate(kernel);
     this.crashRandom = kernel.random(`disk/${name}/crash`);

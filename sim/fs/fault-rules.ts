@@ -1,7 +1,7 @@
 import type { RandomStream } from "../../host/random.ts";
 import type { Kernel } from "../kernel.ts";
 import type { DiskEvent } from "./disk-events.ts";
-import { STRUCK_CALLS, type DiskCall, type DiskFault } from "./disk-fault.ts";
+import { DISK_FAULT_TRAITS, type DiskCall, type DiskFault } from "./disk-fault.ts";
 
 /** Selects the calls that a fault strikes. A call must match every field that is set. */
 export interface FaultRule {
@@ -39,7 +39,7 @@ export class ActiveFault {
   constructor(rule: FaultRule, random: RandomStream) {
     this.rule = rule;
     this.random = random;
-    this.calls = rule.calls ?? STRUCK_CALLS[rule.fault.kind];
+    this.calls = rule.calls ?? DISK_FAULT_TRAITS[rule.fault.kind].calls;
   }
 
   /** Decides whether the rule strikes a call. Call it once per call, since it counts matches. */
@@ -62,7 +62,7 @@ export class ActiveFault {
 }
 
 /** The fault rules of one disk. Each call consults them when it completes. */
-export class DiskFaults {
+export class FaultRules {
   /** Called when a lost device is available again. */
   onRestored: () => void = () => undefined;
   private readonly kernel: Kernel;
@@ -104,7 +104,7 @@ export class DiskFaults {
     if (path !== undefined && (path.global || path.sticky)) {
       throw new RangeError(`a fault's path pattern must not keep state: drop the flags "g" and "y" of ${String(path)}`);
     }
-    const possible = STRUCK_CALLS[fault.kind];
+    const possible = DISK_FAULT_TRAITS[fault.kind].calls;
     const wrong = calls?.find((call) => possible?.includes(call) === false);
     if (wrong !== undefined) {
       throw new RangeError(
