@@ -1,11 +1,13 @@
 import type { Fault, PlannedFault } from "../runs/faults/fault.ts";
+import { timingOf } from "../runs/faults/timing.ts";
 import { ANY_MESSAGE, isAwaited, REQUEST_SENT, type Step, type Trigger } from "../runs/faults/trigger.ts";
 import { printable } from "../messages/printable.ts";
 import { faultName, say, type Language } from "../messages/render.ts";
 
 /** Names a planned fault, with the messages that it strikes and the step that it waits for. */
-export function describeFault({ fault, trigger }: PlannedFault, language: Language): string {
-  const name = nameFault(fault, language);
+export function describeFault(planned: PlannedFault, language: Language): string {
+  const name = nameFault(planned.fault, language);
+  const { trigger } = timingOf(planned);
   return trigger === undefined
     ? name
     : say(language, "planned-after", { name, when: describeTrigger(trigger, language) });

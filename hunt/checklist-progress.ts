@@ -1,5 +1,6 @@
 /** Compares the runs of a hunt with its checklist. */
 import type { ChecklistResult } from "../report/hunt/checklist-result.ts";
+import { timingOf } from "../runs/faults/timing.ts";
 import { gapsOf } from "../runs/results/gaps.ts";
 import { total } from "../runs/results/tested.ts";
 import type { ItemResult } from "./hunt-state.ts";
@@ -21,8 +22,10 @@ function hasHeldAndBeenTested({ plan, run }: TriedPlan): boolean {
   const { verdict, data, faults, tested, idleFaults = [] } = run;
   const hasHeld = verdict === "holds" && data?.state !== "untested";
   // An action cannot succeed if the next fault is there to interrupt it.
-  const isInterrupted = (place: number): boolean =>
-    plan.faults[place]?.fault.kind === "operator" && plan.faults[place + 1]?.trigger !== undefined;
+  const isInterrupted = (place: number): boolean => {
+    const next = plan.faults[place + 1];
+    return plan.faults[place]?.fault.kind === "operator" && next !== undefined && timingOf(next).awaits === "step";
+  };
   return hasHeld && idleFaults.every(isInterrupted) && tested !== undefined && gapsOf({ faults, tested }).length === 0;
 }
 

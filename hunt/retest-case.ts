@@ -11,6 +11,7 @@ import { hasSameTitle, isSameFinding } from "../runs/judge/naming/finding-identi
 import { identityShown, type Case } from "../runs/plans/case.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { PlannedFault } from "../runs/faults/fault.ts";
+import { timingOf } from "../runs/faults/timing.ts";
 import { isGap } from "../runs/results/gaps.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
@@ -278,8 +279,9 @@ function nameFault(planned: PlannedFault): { class: string; awaits: string | nul
 }
 
 /** Returns the name of the message, event, call or moment without which a fault cannot strike. */
-function nameAwaited({ fault, trigger, moment }: PlannedFault): string | undefined {
-  if (trigger === undefined) return "message" in fault ? fault.message : moment?.kind;
+function nameAwaited(planned: PlannedFault): string | undefined {
+  const { trigger, moment } = timingOf(planned);
+  if (trigger === undefined) return "message" in planned.fault ? planned.fault.message : moment?.kind;
   const { step } = trigger;
   if ("message" in step) return step.message;
   return "event" in step ? step.event : step.call;

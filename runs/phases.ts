@@ -5,9 +5,10 @@ import type { Simulation } from "../sim/simulation.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import type { Cluster } from "./cluster.ts";
 import { hasFailedDiskCalls, toleratesRestarts } from "./faults/excuse.ts";
-import { FOR_GOOD, type PlannedFault } from "./faults/fault.ts";
+import { FOR_GOOD } from "./faults/fault.ts";
 import type { FaultReport } from "./faults/fault-report.ts";
 import type { Nemesis } from "./faults/nemesis.ts";
+import { timingOf } from "./faults/timing.ts";
 import type { PlanClock } from "./plan-clock.ts";
 import type { Plan } from "./plans/plan.ts";
 
@@ -161,16 +162,13 @@ export class Phases {
  * meant to last until the healing only has to begin.
  */
 function findEndOfLateFaults({ faults, limit }: Plan, begunAt: number, now: number): number | undefined {
-  const ends = faults.filter(hasFixedTime).flatMap(({ at, lasts, fromStart }) => {
+  const fixed = faults.filter((planned) => timingOf(planned).awaits === "nothing");
+  const ends = fixed.flatMap(({ at, lasts, fromStart }) => {
     const start = fromStart === true ? at : begunAt + at;
     if (start < now || start >= limit) return [];
     return lasts < FOR_GOOD && start + lasts < limit ? start + lasts : start;
   });
   return ends.length === 0 ? undefined : Math.max(...ends);
-}
-
-function hasFixedTime({ duringWrite, duringChange, moment, trigger }: PlannedFault): boolean {
-  return !duringWrite && duringChange === undefined && moment === undefined && trigger === undefined;
 }
 
 /** Whether there were disk errors from which the design does not promise to recover by itself. */

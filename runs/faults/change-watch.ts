@@ -3,8 +3,11 @@ import type { ShardChange } from "../shard-changes.ts";
 import type { PlannedFault } from "./fault.ts";
 import type { TargetCluster } from "./targets.ts";
 
-/** About how long each change of a sharded cluster takes. */
-const TYPICAL: Readonly<Record<ShardChange, Duration>> = {
+type Change = ShardChange | "write";
+
+/** About how long a client's write and each change of a sharded cluster take. */
+const TYPICAL: Readonly<Record<Change, Duration>> = {
+  write: 4 * MILLISECOND,
   split: 16 * MILLISECOND,
   merge: 16 * MILLISECOND,
   move: 40 * MILLISECOND,
@@ -15,40 +18,27 @@ const TYPICAL: Readonly<Record<ShardChange, Duration>> = {
 export class ChangeWatch {
   private readonly world: TargetCluster;
   private readonly strike: (planned: PlannedFault) => void;
-  private awaitingWrite: PlannedFault[] = [];
-  private awaitingShards: PlannedFault[] = [];
+  private readonly waiting = new Map<Change, PlannedFault[]>();
 
   constructor(world: TargetCluster, strike: ChangeWatch["strike"]) {
     this.world = world;
     this.strike = strike;
   }
 
-  /** Lets a fault wait for its change of shards, or else for the next write. */
-  add(planned: PlannedFault): void {
-    if (planned.duringChange === undefined) this.awaitingWrite.push(planned);
-    else this.awaitingShards.push(planned);
+  add(planned: PlannedFault, change: Change): void {
+    this.waiting.set(change, [...(this.waiting.get(change) ?? []), planned]);
   }
 
   /** Forgets all faults that still wait. */
   clear(): void {
-    this.awaitingWrite = [];
-    this.awaitingShards = [];
+    this.waiting.clear();
   }
 
-  noteWrite(): void {
-    for (const planned of this.awaitingWrite.splice(0)) {
-      // Spreads the faults over the first milliseconds of the change without a random draw.
-      this.world.simulation.at(planned.at % (4 * MILLISECOND), () => this.strike(planned));
-    }
-  }
-
-  noteShardChange(change: ShardChange): void {
-    const due = this.awaitingShards.filter(({ duringChange }) => duringChange === change);
-    this.awaitingShards = this.awaitingShards.filter((planned) => !due.includes(planned));
-    for (const planned of due) {
-      // An operator begins at once, because some changes take only milliseconds. Other faults strike at any moment of
-      // the change.
-      const delay = planned.fault.kind === "operator" ? 0 : planned.at % TYPICAL[change];
+  /** Called when a change begins. Spreads the faults that wait for it over its duration, without a random draw. */
+  note(change: Change): void {
+    for (const planned of this.waiting.get(change)?.splice(0) ?? []) {
+      // An operator begins at once, because some changes of shards take only milliseconds.
+      const delay = planned.fault.kind === "operator" && change !== "write" ? 0 : planned.at % TYPICAL[change];
       this.world.simulation.at(delay, () => this.strike(planned));
     }
   }

@@ -7,6 +7,7 @@ import type { Fault, FaultSubject, PlannedFault } from "./fault.ts";
 import { definitionOf } from "./fault-table.ts";
 import { MOMENT_KINDS } from "./moment.ts";
 import { strikesDisks } from "./targets.ts";
+import { withTiming } from "./timing.ts";
 
 /** Which faults a plan may have. */
 export interface SwarmOptions {
@@ -128,7 +129,10 @@ function withMoments(random: RandomStream, faults: readonly PlannedFault[]): rea
   if (!random.chance(1, 2)) return faults;
   return faults.map((fault) =>
     random.chance(1, 2)
-      ? { ...fault, moment: { kind: random.pick(MOMENT_KINDS), nth: random.pick([1, 1, 1, 2, 4]) } }
+      ? withTiming(fault, {
+          awaits: "step",
+          moment: { kind: random.pick(MOMENT_KINDS), nth: random.pick([1, 1, 1, 2, 4]) },
+        })
       : fault,
   );
 }

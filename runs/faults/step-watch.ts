@@ -2,11 +2,14 @@ import type { PlannedFault } from "./fault.ts";
 import { stepsOfMoment } from "./moment.ts";
 import { isUnusual, StepHistory, type StepUsage } from "./step-history.ts";
 import { addressedHosts, hostsOf, struckHosts, type TargetCluster } from "./targets.ts";
-import { isAwaited, sortOf, type Step } from "./trigger.ts";
+import { timingOf, type Timing } from "./timing.ts";
+import { isAwaited, sortOf, type Step, type Trigger } from "./trigger.ts";
 
 /** A fault that waits for one of some steps. */
 interface WaitingFault {
   readonly planned: PlannedFault;
+  /** Undefined if the fault waits for a moment. */
+  readonly trigger: Trigger | undefined;
   readonly steps: readonly Step[];
   /** How many of them must still be taken. */
   left: number;
@@ -33,19 +36,17 @@ export class StepWatch {
   private readonly history: StepHistory | undefined;
 
   constructor(world: TargetCluster, faults: readonly PlannedFault[], strike: StrikeWith) {
-    const needsHistory = faults.some(({ trigger }) => trigger?.unusual !== undefined);
+    const needsHistory = faults.some((planned) => timingOf(planned).trigger?.unusual !== undefined);
     this.history = needsHistory ? new StepHistory(world.simulation.kernel) : undefined;
     this.world = world;
     this.strike = strike;
   }
 
-  /** Lets a fault wait for its trigger, or else for its moment. */
-  add(planned: PlannedFault): void {
-    const { trigger, moment } = planned;
-    const steps = trigger === undefined ? ((moment && stepsOfMoment(moment.kind)) ?? []) : [trigger.step];
+  add(planned: PlannedFault, { trigger, moment }: Timing & { awaits: "step" }): void {
+    const steps = trigger === undefined ? stepsOfMoment(moment.kind) : [trigger.step];
     const after = trigger?.after;
     for (const step of steps.concat(after ?? [])) this.awaitedSorts.add(sortOf(step));
-    this.waiting.push({ planned, steps, left: (trigger ?? moment)?.nth ?? 1, after });
+    this.waiting.push({ planned, trigger, steps, left: (trigger ?? moment).nth, after });
   }
 
   /** Forgets all faults that still wait. */
@@ -78,16 +79,16 @@ export class StepWatch {
     if (!this.awaitedSorts.has(sortOf(step))) return;
     const due = this.waiting.filter((fault) => {
       if (!waitsFor(fault, step, usage)) return false;
-      const { on, trigger } = fault.planned;
-      const counted = hostsOf(trigger?.by ?? on, this.world.population);
+      const { planned, trigger } = fault;
+      const counted = hostsOf(trigger?.by ?? planned.on, this.world.population);
       if (trigger?.by === undefined)
-        counted.push(...struckHosts(fault.planned, this.world, addressedHosts(fault.planned, this.world)));
+        counted.push(...struckHosts(planned, this.world, addressedHosts(planned, this.world)));
       return counted.includes(host) && --fault.left === 0;
     });
     this.waiting = this.waiting.filter((fault) => !due.includes(fault));
     this.beginCounts(step);
-    for (const { planned } of due) {
-      const { delay = 0, there = false } = planned.trigger ?? {};
+    for (const { planned, trigger } of due) {
+      const { delay = 0, there = false } = trigger ?? {};
       const only = there ? host : undefined;
       if (delay === 0) yield { planned, only };
       else this.world.simulation.at(delay, () => this.strike(planned, only));
@@ -99,8 +100,8 @@ export class StepWatch {
   }
 }
 
-function waitsFor({ steps, after, planned }: WaitingFault, taken: Step, usage: StepUsage | undefined): boolean {
+function waitsFor({ steps, after, trigger }: WaitingFault, taken: Step, usage: StepUsage | undefined): boolean {
   if (after !== undefined || !steps.some((step) => isAwaited(taken, step))) return false;
-  const unusual = planned.trigger?.unusual;
+  const unusual = trigger?.unusual;
   return unusual === undefined || (usage !== undefined && isUnusual(usage, unusual));
 }

@@ -1,8 +1,9 @@
 import type { EngineOptions } from "../../engine/base/options.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { parseVariant } from "../../topologies/definition/variant-name.ts";
-import type { Fault, PlannedFault } from "../faults/fault.ts";
+import type { Fault } from "../faults/fault.ts";
 import { definitionOf } from "../faults/fault-table.ts";
+import { timingOf, withTiming, type Timing } from "../faults/timing.ts";
 import { fullLoad, type Load } from "../load/load.ts";
 import { withUsualSettings } from "../plans/drawn-settings.ts";
 import type { ClientStep, Plan } from "../plans/plan.ts";
@@ -156,34 +157,29 @@ function* faultsAlone(plan: Plan): Generator<Plan> {
       const { count: _count, ...on } = fault.on;
       yield { ...plan, faults: plan.faults.with(index, { ...fault, on }) };
     }
-    if (fault.duringChange !== undefined) {
-      const { duringChange: _change, ...atOnce } = fault;
-      yield { ...plan, faults: plan.faults.with(index, atOnce) };
-    }
     if (fault.afterPrevious !== undefined) {
       const { afterPrevious: _afterPrevious, ...independent } = fault;
       yield { ...plan, faults: plan.faults.with(index, independent) };
     }
-    for (const sooner of withLessWaiting(fault)) yield { ...plan, faults: plan.faults.with(index, sooner) };
-    if (fault.duringWrite) yield { ...plan, faults: plan.faults.with(index, { ...fault, duringWrite: false }) };
+    for (const timing of listSimplerTimings(timingOf(fault))) {
+      yield { ...plan, faults: plan.faults.with(index, withTiming(fault, timing)) };
+    }
     for (const simpler of withSimplerSettings(fault.fault)) {
       yield { ...plan, faults: plan.faults.with(index, { ...fault, fault: simpler }) };
     }
   }
 }
 
-function* withLessWaiting(fault: PlannedFault): Generator<PlannedFault> {
-  const { moment, trigger, ...atOnce } = fault;
-  if (moment === undefined && trigger === undefined) return;
-  yield atOnce;
+function* listSimplerTimings({ awaits, trigger, moment }: Timing): Generator<Timing> {
+  if (awaits !== "nothing") yield { awaits: "nothing" };
   if (trigger !== undefined) {
     const { delay, ...undelayed } = trigger;
-    if (delay !== undefined) yield { ...fault, trigger: undelayed };
+    if (delay !== undefined) yield { awaits, trigger: undelayed };
     const { after, ...fromTheStart } = trigger;
-    if (after !== undefined) yield { ...fault, trigger: fromTheStart };
-    for (const nth of earlierThan(trigger.nth)) yield { ...fault, trigger: { ...trigger, nth } };
+    if (after !== undefined) yield { awaits, trigger: fromTheStart };
+    for (const nth of earlierThan(trigger.nth)) yield { awaits, trigger: { ...trigger, nth } };
   } else if (moment !== undefined) {
-    for (const nth of earlierThan(moment.nth)) yield { ...fault, moment: { ...moment, nth } };
+    for (const nth of earlierThan(moment.nth)) yield { awaits, moment: { ...moment, nth } };
   }
 }
 
