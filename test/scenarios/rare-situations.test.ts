@@ -1,21 +1,16 @@
-import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
-import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { lateRenewals } from "../../scenarios/wal-stream/late-renewals.ts";
 import { restartedPrimary } from "../../scenarios/wal-stream/restarted-primary.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { firstRun, type Run } from "../explain/story/told.ts";
-
-/** Reads a plan that once found a bug. */
-const readPlan = (name: string) =>
-  parsePlan(JSON.parse(readFileSync(`test/scenarios/fixed-cases/${name}.json`, "utf8")));
+import { readSavedPlan } from "../support/saved-plan.ts";
 
 /** Runs the faults and clients of a saved plan, with other random delays until a rare event occurs. */
 async function runRaftUntil(name: string, isWanted: (record: TraceRecord) => boolean) {
-  const plan = readPlan(name);
+  const plan = readSavedPlan(name);
   const search = { kind: null, from: plan.seed, where: ({ trace }: Run) => trace.records.some(isWanted) };
   return (await firstRun((seed) => ({ ...plan, seed }), search)).report;
 }
@@ -74,7 +69,7 @@ test(
   "a node that waits for a slow disk before it trims its log does not count as one that never trims",
   { tags: ["slow"] },
   async () => {
-    const plan = readPlan("slow-trim");
+    const plan = readSavedPlan("slow-trim");
     expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
   },
 );
@@ -83,7 +78,7 @@ test(
   "nor does one whose disk takes long for a deletion, while it completes later writes",
   { tags: ["slow"] },
   async () => {
-    const plan = readPlan("slow-deletion");
+    const plan = readSavedPlan("slow-deletion");
     expect((await runPlan(plan, { drain: new NodeDrain() })).findings).toEqual([]);
   },
 );

@@ -7,10 +7,8 @@ import { toldRunOf } from "../../../explain/story/story-of-run.ts";
 import { tellProtection } from "../../../explain/story/tell-protection.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
-import { drawPlan } from "../../../runs/plans/draw-plan.ts";
-import { withLeanPlans } from "../../../scenarios/definition/lean-plans.ts";
-import { raftChaos } from "../../../scenarios/raft/raft-chaos.ts";
 import { findSeed } from "../../support/find-seed.ts";
+import { readSavedPlan } from "../../support/saved-plan.ts";
 import { expectTrueProtection } from "../facts/true-copies.ts";
 import { listFacts, planOf, told, withOwnTimeout } from "./told.ts";
 import { untruths } from "./untruths.ts";
@@ -59,7 +57,7 @@ test(
   "a read that only arrives at a node whose disk was wiped is not said to protect the data",
   { tags: ["slow"] },
   async () => {
-    const { story, trace } = await told(withOwnTimeout(drawPlan(withLeanPlans(raftChaos), "raft:read-index", 1)), null);
+    const { story, trace } = await told(readSavedPlan("read-at-wiped-node"), null);
     expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).not.toBe("message-delivered");
   },
 );

@@ -8,8 +8,9 @@ import { movingAccounts } from "../../../scenarios/sharded/moving-accounts.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import type { StepWatch } from "../../../topologies/definition/step-invariant.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
+import { readSavedPlan } from "../../support/saved-plan.ts";
 import { saying } from "../../support/saying.ts";
-import { firstTold, listFacts, plainPlansOf, planOf, plansOf, textOf, told, withOwnTimeout, type Run } from "./told.ts";
+import { firstTold, listFacts, planOf, plansOf, textOf, told, withOwnTimeout, type Run } from "./told.ts";
 import { untrueOutcome } from "./untrue-outcome.ts";
 import { untruths } from "./untruths.ts";
 import type { FactOf } from "../../../explain/story/fact.ts";
@@ -26,7 +27,7 @@ describe("a value that is wrong", () => {
     "came from a node that had the change in another group, so it is not said to lack it",
     { tags: ["long"] },
     async () => {
-      const plan = withOwnTimeout(plainPlansOf("shard-chaos", "sharded:as-written")(1));
+      const plan = readSavedPlan("change-in-other-group");
       const { story, read } = await told(plan, "lost-writes");
       expect(story).toMatchObject({ explained: false, why: { kind: "seen-stale", host: read.node } });
     },
@@ -47,7 +48,7 @@ describe("a value that is wrong", () => {
     "came from a replica of a shard that a partition had cut off, and every machine has a column",
     { tags: ["long"] },
     async () => {
-      const plan = withOwnTimeout(plainPlansOf("failover", "sharded:as-written")(1));
+      const plan = readSavedPlan("cut-off-shard-replica");
       const { story, text, read, write } = await told(plan);
       expect(story.cause.kind).toBe("read-without");
       expect(text).toMatch(saying("trace-message-dropped", { message: /AppendEntries .*/ }));
@@ -114,10 +115,7 @@ test("a design that stores its data in a form of its own is not said to have sto
 
 describe("replicas that differ", () => {
   test("are told by the key, both values, and the change that one of them never got", { tags: ["long"] }, async () => {
-    const { story, text } = await firstTold(plainPlansOf("failover", "wal-stream:async:as-written"), {
-      kind: "divergence",
-      where: ({ report }) => report.operations.some(({ error }) => error === "send-failed"),
-    });
+    const { story, text } = await told(readSavedPlan("failed-send"), "divergence");
     expect(listFacts(story)).toContainEqual(
       expect.objectContaining({ kind: "differ", host: "node-1", other: "node-2" }),
     );

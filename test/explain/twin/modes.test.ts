@@ -8,6 +8,7 @@ import { say } from "../../../messages/render.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { keptCases } from "../../../scenarios/suites/kept-cases.ts";
 import { topologyOf } from "../../../scenarios/definition/run-plan.ts";
+import { readSavedPlan } from "../../support/saved-plan.ts";
 import { saying } from "../../support/saying.ts";
 import { firstRun, plansOf } from "../story/told.ts";
 import { recordedPlan } from "../support/recorded.ts";
@@ -32,12 +33,14 @@ describe("in two modes", { tags: ["long"] }, () => {
     expect(first.sides[0].lines.map(textOf)).toContain(say("en", "trace-message-sent-reply", reply));
   });
 
-  test.each([71, 229])("an earlier difference does not hide another promotion (from seed %i)", async (from) => {
-    const { plan } = await firstRun(plansOf("failover", "wal-stream:semi:as-written"), { kind: "lost-writes", from });
-    const { decision } = await compared(plan, "wal-stream:semi");
-    const choice = saying("decided-successor-chosen", { node: "node-3" });
-    expect(decision.sides.map(({ lines }) => choice.test(textOf(lines[0])))).toEqual([false, true]);
-  });
+  test.each(["other-promotion-1", "other-promotion-2"])(
+    "an earlier difference does not hide another promotion (%s)",
+    async (name) => {
+      const { decision } = await compared(readSavedPlan(name), "wal-stream:semi");
+      const choice = saying("decided-successor-chosen", { node: "node-3" });
+      expect(decision.sides.map(({ lines }) => choice.test(textOf(lines[0])))).toEqual([false, true]);
+    },
+  );
 
   test("a twin that reads before its compaction has ended is said to lack that step", async () => {
     const { unreached } = await compared(caseOf("vanishing-table"), "shared-disk:careful");
