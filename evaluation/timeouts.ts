@@ -18,6 +18,8 @@ const STORE_TICKS = 10;
 const ELECTIONS_PER_LEASE = 5;
 /** Patroni renews its lease of 30 s every 10 s, and tries for 10 s. */
 const RENEWALS = 3;
+/** A shorter timeout would need shorter ticks or renewals than the designs allow. */
+const SHORTEST_TIMEOUT = 30 * MILLISECOND;
 
 /** A field of a system that causes a figure, such as "timeouts.detection", and the time that the runs used for it. */
 export interface Setting {
@@ -46,7 +48,7 @@ function systemTimeoutOf(topology: Topology, system: System): Setting | undefine
   // A lease in a service need not outlast an election, but it must outlast slow writes to that service.
   const service = failover === "storage" ? storageServiceOf(topology, system) : undefined;
   const min = service?.minTimeout ?? (name === "lease" ? ELECTIONS_PER_LEASE : 1) * exchangeOf(system);
-  return { path: `timeouts.${used}`, value: Math.max(timeouts[used], min) };
+  return { path: `timeouts.${used}`, value: Math.max(timeouts[used], min, SHORTEST_TIMEOUT) };
 }
 
 /**

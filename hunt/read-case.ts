@@ -2,7 +2,7 @@ import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { parseJsonFile } from "../files/parse-json-file.ts";
 import { fileError, readTextFile } from "../files/read-text-file.ts";
-import { checkActions } from "../loading/check-fit.ts";
+import { checkActions, describeRefusedSetting } from "../loading/check-fit.ts";
 import { findAgain, topologyFound } from "../loading/found-again.ts";
 import { planProblemText } from "../loading/plan-problem.ts";
 import { designNamed } from "../loading/subjects.ts";
@@ -90,6 +90,8 @@ export async function loadCase(path: string, other?: string): Promise<LoadedCase
   try {
     const design = await designNamed(topology);
     const plan = { ...written, topology };
+    const refused = describeRefusedSetting(plan, design);
+    if (refused !== undefined) throw fileError("case", path, refused);
     checkMachineNames(design, plan);
     // Also accept the actions of built-in designs, because the plan may come from a scenario for several designs.
     checkActions(path, plan, [design], [...topologies.values()]);

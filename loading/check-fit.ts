@@ -1,6 +1,8 @@
 /** Rejects plans that a design cannot carry out. Their runs would test nothing, but seem to pass. */
 
+import { describeSettingProblem } from "../explain/describe-setting.ts";
 import { similarNames } from "../host/similar-names.ts";
+import { withoutUndeclaredSettings } from "../runs/plans/drawn-settings.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { shapeProblems } from "../runs/plans/plan-schema.ts";
 import type { Scenario } from "../runs/scenario.ts";
@@ -8,6 +10,7 @@ import { firstPlans } from "../runs/plans/scenario-fit.ts";
 import { missingOperations } from "../runs/plans/supported-operations.ts";
 import { topologies } from "../scenarios/catalogue.ts";
 import { NODES } from "../topologies/definition/placement.ts";
+import { findSettingProblem, withPinned } from "../topologies/definition/settings.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { didYouMean } from "../terminal/arguments.ts";
 import { text, UsageError, type Sentence } from "../terminal/usage-error.ts";
@@ -20,15 +23,17 @@ import { withoutChanges } from "../topologies/definition/variant-name.ts";
  * Checks the first plans of a user's scenario.
  *
  * @param designs those that were chosen, and those that the scenario lists
+ * @param chosen those on which it runs. To the others, the name of a setting may mean something else
  * @throws UsageError for an unknown field or value, or an operator's action that none of the designs has
  */
-export function checkPlans(path: string, scenario: Scenario, designs: readonly Topology[]): void {
+export function checkPlans(path: string, scenario: Scenario, designs: readonly Topology[], chosen = designs): void {
   // A model that declares no settings may read any, and the ledger shows whether it does.
   const settings = designs.length > 0 && designs.every(declaresSettings) ? listDeclaredSettings(designs) : undefined;
   for (const plan of firstPlans(scenario, designs[0]?.id ?? "single")) {
     const [problem] = [
       ...shapeProblems(plan).map(planProblemText),
       ...(settings === undefined ? [] : describeUnknownSettings(plan, settings)),
+      ...chosen.flatMap((design) => describeRefusedSetting(plan, design) ?? []),
     ];
     if (problem !== undefined) {
       const reason = text("error-plan-of-seed", { seed: plan.seed }, { reason: problem });
@@ -85,6 +90,15 @@ function describeUnknownSettings({ cluster }: Plan, known: readonly string[]): S
     const [meant] = similarNames(name, known);
     return meant === undefined ? text("setting-undeclared", { name }) : text("setting-misspelt", { name, meant });
   });
+}
+
+/** Says which value of a plan a design does not allow; undefined if it allows all. */
+export function describeRefusedSetting(plan: Plan, design: Topology): Sentence | undefined {
+  const { id, settings: declared = {} } = design;
+  const { settings = {} } = withPinned(withoutUndeclaredSettings(plan, design).cluster, design);
+  const problem = findSettingProblem(declared, settings);
+  // A design may read a setting with a plain default by itself, and then accept a fraction or another type.
+  return problem && typeof declared[problem.name] === "object" ? describeSettingProblem(id, problem) : undefined;
 }
 
 function actionsOf({ actions }: Topology): string[] {

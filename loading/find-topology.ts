@@ -7,7 +7,7 @@ import { didYouMean, oneOf } from "../terminal/arguments.ts";
 import { text, UsageError } from "../terminal/usage-error.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
 import { mapBase, withoutChanges } from "../topologies/definition/variant-name.ts";
-import { describeVariantError } from "../explain/describe-variant.ts";
+import { describeVariantError } from "../explain/describe-setting.ts";
 
 /** Returns the topology or mode with this id. @throws UsageError if there is none */
 export function findTopology(id: string): Topology {

@@ -1,4 +1,3 @@
-import { allSettings } from "../evaluation/choice/design-settings.ts";
 import type { OwedRow } from "../runs/results/named-rows.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { topologies } from "../scenarios/catalogue.ts";
@@ -37,5 +36,5 @@ export function openLedger(
 
 /** Returns the names of Faultline's own settings, and of those that some designs declare. */
 export function listDeclaredSettings(designs: readonly Topology[]): string[] {
-  return [...allSettings(), ...designs.flatMap(({ settings = {} }) => Object.keys(settings))];
+  return [...new Set([...topologies.values(), ...designs].flatMap(({ settings = {} }) => Object.keys(settings)))];
 }

@@ -1,5 +1,4 @@
 import { realProgramOf } from "../topologies/definition/real-program.ts";
-import { hasExtremes } from "../topologies/definition/settings.ts";
 import type { ClusterConfig, Topology } from "../topologies/definition/topology.ts";
 import { guardOf } from "./design-guard.ts";
 import { withCachedPages } from "./faults/dropped-pages.ts";
@@ -76,7 +75,7 @@ function withoutBuiltInTuning(scenario: Scenario, design: Topology): Scenario {
 }
 
 /**
- * Takes the values out of a built-in scenario's cluster whose names a user's design declares with extremes. A name such
+ * Takes the values out of a built-in scenario's cluster whose names a user's design declares as objects. A name such
  * as `segmentBytes` may mean something else there, and the design promises nothing for the scenario's value.
  */
 export function sparingOwnSettings(cluster: ClusterConfig, design: Topology): ClusterConfig {
@@ -88,5 +87,5 @@ export function sparingOwnSettings(cluster: ClusterConfig, design: Topology): Cl
 
 function ownSettingsOf(design: Topology): string[] {
   if (guardOf(design) === undefined) return [];
-  return Object.entries(design.settings ?? {}).flatMap(([name, setting]) => (hasExtremes(setting) ? name : []));
+  return Object.entries(design.settings ?? {}).flatMap(([name, setting]) => (typeof setting === "object" ? name : []));
 }

@@ -19,7 +19,8 @@ import { printRows, type Row } from "../shell/rows.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
-import { parametersOf, writeChange, type Parameter } from "../../scenarios/definition/parameters.ts";
+import { describeAllowed, describeMeaning } from "../../explain/describe-setting.ts";
+import { offerParameters, writeChange, type Parameter } from "../../scenarios/definition/parameters.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
@@ -61,7 +62,11 @@ export const list = defineCommand({
     {
       usage: "[TEXT]",
       help: "help-list",
-      options: { all: { help: "help-list-all" }, json: { help: "help-list-json" } },
+      options: {
+        all: { help: "help-list-all" },
+        settings: { help: "help-list-settings" },
+        json: { help: "help-list-json" },
+      },
     },
   ],
   maxWords: 1,
@@ -70,6 +75,11 @@ export const list = defineCommand({
     const json = values.json === true;
     const all = everything(json ? namedLanguage : out.language);
     const design = await findNamedDesign(filter);
+    if (values.settings === true && design === undefined) throw new UsageError(text("error-list-settings"));
+    if (values.settings === true && design !== undefined && !json) {
+      printParameters(out, design, true);
+      return ExitCode.AS_EXPECTED;
+    }
     const matches = filter === "" ? all : containing(all, filter.toLowerCase());
     const isMatch = design === undefined || matches.topologies.some(({ name }) => name === design.id);
     const found = isMatch
@@ -84,7 +94,10 @@ export const list = defineCommand({
     if (json) out.write(`${JSON.stringify({ schema: SCHEMA, ...found }, undefined, 2)}\n`);
     else if (filter === "" && values.all !== true) printOverview(out, all);
     else printFound(out, found, values.all === true || found.scenarios.length <= MAX_DETAILED, values.all === true);
-    if (!json && design !== undefined) printParameters(out, design);
+    if (!json && design !== undefined) {
+      out.write("\n");
+      printParameters(out, design, values.all === true);
+    }
     for (const sentence of json ? [] : advice) out.write(`${isEmpty ? "" : "\n"}${wordsOf(sentence, out.language)}\n`);
     return ExitCode.AS_EXPECTED;
   },
@@ -115,7 +128,12 @@ function everything(language: Language): Listed {
 
 function describeDesign(design: Topology, language: Language): Listed["topologies"][number] {
   const { id, summary } = design;
-  return { name: id, summary: topologySummary(id, summary, language), parameters: parametersOf(design) };
+  const { main, advanced } = offerParameters(design);
+  const parameters = [...main, ...advanced].map((each) => {
+    const meaning = describeMeaning(id, each, language);
+    return meaning === undefined ? each : { ...each, meaning };
+  });
+  return { name: id, summary: topologySummary(id, summary, language), parameters };
 }
 
 /** Returns the design that a text names in full, or its base if it is a variant. @throws UsageError */
@@ -129,16 +147,22 @@ async function findNamedDesign(word: string): Promise<Topology | undefined> {
   return findTopology(base);
 }
 
-function printParameters(out: Terminal, design: Topology): void {
-  const rows = parametersOf(design).map((parameter): Row => {
-    const { type, usual, choices } = parameter;
-    const kind = choices?.join(" | ") ?? out.say(`list-type-${type}`);
-    return [`+${writeChange(parameter, usual)}`, kind];
-  });
+function printParameters(out: Terminal, design: Topology, isUnfolded: boolean): void {
+  const { main, advanced } = offerParameters(design);
+  const rowOf = (parameter: Parameter): Row => {
+    const meaning = describeMeaning(design.id, parameter, out.language) ?? [];
+    const allowed = parameter.type === "switch" ? [] : describeAllowed(parameter, out.language);
+    const [first = "", ...remarks] = [meaning, allowed].flat();
+    return [`+${writeChange(parameter, parameter.usual)}`, first, ...remarks];
+  };
   out.write(
-    `\n${out.bold(out.say(rows.length > 0 ? "list-parameters" : "list-no-parameters", { design: design.id }))}\n`,
+    `${out.bold(out.say(main.length > 0 ? "list-parameters" : "list-no-parameters", { design: design.id }))}\n`,
   );
-  printRows(out, rows);
+  printRows(out, main.map(rowOf));
+  if (advanced.length === 0) return;
+  out.write("\n");
+  if (isUnfolded) printSections(out, [["list-advanced", advanced.map(rowOf)]]);
+  else printWrapped(out, out.say("list-folded", { design: design.id, count: advanced.length }));
 }
 
 /** Keeps what contains the text in its name or summary, and the scenarios that run on a topology with such a name. */

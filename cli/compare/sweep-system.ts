@@ -4,7 +4,11 @@ import { parseValue, SYSTEM_FIELDS, valueText, type Field } from "../../evaluati
 import { noMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
-import { knownSettings } from "../../evaluation/choice/design-settings.ts";
+import { clusterOf } from "../../evaluation/deployment.ts";
+import { describeSettingProblem } from "../../explain/describe-setting.ts";
+import { topologies } from "../../scenarios/catalogue.ts";
+import { parametersOf } from "../../scenarios/definition/parameters.ts";
+import { findSettingProblem } from "../../topologies/definition/settings.ts";
 import type { ClusterSettings, Topology } from "../../topologies/definition/topology.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
@@ -25,7 +29,7 @@ export interface Sweep {
   readonly to: number;
 }
 
-/** Parses "node-node=0.1ms..100ms", "east.to.west=1ms..50ms" or "raft.electionTicks=5..50". @throws UsageError */
+/** Parses "node-node=0.1ms..100ms", "east.to.west=1ms..50ms" or "raft.tick=10ms..50ms". @throws UsageError */
 export function readSweep(given: string, system: System): Sweep {
   const [, name, first, last] = /^(.+)=(.+?)\.\.(.+)$/.exec(given) ?? [];
   if (name === undefined) throw new UsageError(text("error-sweep", { text: given }));
@@ -35,7 +39,28 @@ export function readSweep(given: string, system: System): Sweep {
     const [min, max] = [valueText(field, field.min), valueText(field, field.max)];
     throw new UsageError(text("error-sweep-range", { name, least: min, most: max }));
   }
+  if (setting !== undefined) for (const end of [from, to]) checkDependence(setting, end, system);
   return { field, setting, from, to };
+}
+
+/** A measurement has the system's timeouts, or the defaults, so a value must fit both. @throws UsageError */
+function checkDependence({ design, name }: NonNullable<Sweep["setting"]>, value: number, system: System): void {
+  for (const mode of [...topologies.values()].filter(({ id }) => familyOf(id) === design)) {
+    for (const others of [{}, clusterOf(mode, system).settings]) {
+      const problem = findSettingProblem(mode.settings ?? {}, { ...others, [name]: value });
+      if (problem?.other !== undefined) throw new UsageError(describeSettingProblem(mode.id, problem));
+    }
+  }
+}
+
+/** Returns the numeric settings of the built-in designs as fields, such as "raft.tick". */
+function listSettingFields(): Field[] {
+  return [...topologies.values()].flatMap((mode) =>
+    parametersOf(mode).flatMap(({ name, type, level, min = 0, max = Number.MAX_SAFE_INTEGER }): Field[] => {
+      if (level === "internal" || type === "switch" || type === "text") return [];
+      return [{ path: `${familyOf(mode.id)}.${name}`, kind: type === "duration" ? type : "whole", min, max }];
+    }),
+  );
 }
 
 function numberOr(end: string): number | string {
@@ -50,13 +75,15 @@ function findSwept(name: string, system: System): Pick<Sweep, "field" | "setting
   const [field] = found;
   if (field !== undefined && found.length === 1) return { field, setting: undefined };
   const [design = "", own = ""] = name.split(".");
-  const settings = knownSettings(design);
-  if (settings.includes(own)) {
-    return { field: { path: name, kind: "whole", min: 0, max: 1_000_000_000_000 }, setting: { design, name: own } };
-  }
+  // A user may name a mode, although the setting varies in all modes of its family.
+  const family = topologies.has(design) ? familyOf(design) : design;
+  const settings = listSettingFields().filter(({ path }) => path.startsWith(`${family}.`));
+  const setting = settings.find(({ path }) => path === name);
+  if (setting !== undefined) return { field: setting, setting: { design, name: own } };
   const known = found.length > 1 ? found.map(({ path }) => path) : numbers.flatMap(({ path }) => endingsOf(path));
-  const names = settings.length > 0 ? settings.map((each) => `${design}.${each}`) : known;
-  throw new UsageError(text("error-sweep-name", { name }), ...didYouMean(name, names));
+  const paths = [...new Set(settings.map(({ path }) => path))];
+  const hints = paths.length > 0 ? didYouMean(`${family}.${own}`, paths) : didYouMean(name, known);
+  throw new UsageError(text("error-sweep-name", { name }), ...hints);
 }
 
 /** Returns the names by which users may call a field: "disk.sync.p50", "sync.p50" and "p50". */

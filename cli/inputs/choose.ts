@@ -103,7 +103,7 @@ export async function chooseAll(
     const ids = [...new Set([...chosen, ...listed])];
     for (const topology of ids) await loadTopology(topology);
     designs.push(...ids.map(findTopology));
-    checkPlans(word, scenario, designs);
+    checkPlans(word, scenario, designs, chosen.map(findTopology));
   }
   const areDefaults = given.length === 0 && scenario.hasDefaultDesigns === true;
   const choose = (topology: string): Choice => chooseTopology(scenario, word, topology, designs, areDefaults);

@@ -1,6 +1,6 @@
 import { useEffect, useMemo } from "preact/hooks";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { describeVariantError } from "../../explain/describe-variant.ts";
+import { describeVariantError } from "../../explain/describe-setting.ts";
 import type { Message } from "../../host/text/message.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import { buildHazardTable, type HazardEntry, type HazardTable } from "../../report/hazard-table.ts";

@@ -1,15 +1,16 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { describeVariantError } from "../../explain/describe-variant.ts";
+import { describeAllowed, describeMeaning, describeVariantError } from "../../explain/describe-setting.ts";
 import type { Message } from "../../host/text/message.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import type { HazardRow } from "../../report/hazard-table.ts";
 import { topologies } from "../../scenarios/catalogue.ts";
 import {
-  parametersOf,
+  offerParameters,
   readChanges,
   VariantError,
   writeChange,
+  writeValue,
   type Parameter,
 } from "../../scenarios/definition/parameters.ts";
 import { variantOf } from "../../scenarios/definition/variants.ts";
@@ -27,7 +28,7 @@ interface ButtonProps {
 export function WhatIfButton({ row, opened, setOpened }: ButtonProps) {
   const page = usePage();
   const design = topologies.get(row.topology);
-  if (design === undefined || parametersOf(design).length === 0) return null;
+  if (design === undefined || offerParameters(design).main.length === 0) return null;
   const isOpen = design === opened;
   return (
     <button
@@ -56,11 +57,11 @@ export function WhatIfForm({ design, add, close }: Props) {
     page.simulated.warmUp();
     form.current?.querySelector<HTMLElement>("input, select")?.focus();
   }, []);
-  const parameters = parametersOf(design);
+  const { main, advanced } = offerParameters(design);
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     try {
-      const changes = listChanges(design, new FormData(event.target as HTMLFormElement));
+      const changes = listChanges(design, [...main, ...advanced], new FormData(event.target as HTMLFormElement));
       if (changes.length > 0) add(variantOf(design, changes).id);
       setProblem(changes.length > 0 ? undefined : checkedMessage("what-if-unchanged"));
     } catch (error) {
@@ -78,12 +79,13 @@ export function WhatIfForm({ design, add, close }: Props) {
       onKeyDown={({ key }) => key === "Escape" && close()}
     >
       <b>{title}</b>
-      <div class="what-if-fields">
-        {parameters.map((each) => each.type === "switch" && <Switch key={each.name} parameter={each} />)}
-      </div>
-      <div class="what-if-fields">
-        {parameters.map((each) => each.type !== "switch" && <Setting key={each.name} parameter={each} />)}
-      </div>
+      <Fields design={design.id} parameters={main} />
+      {advanced.length > 0 && (
+        <details>
+          <summary>{page.say("what-if-advanced", { count: advanced.length })}</summary>
+          <Fields design={design.id} parameters={advanced} />
+        </details>
+      )}
       <p class="what-if-actions">
         <button type="submit" class="primary">
           {page.say("what-if-simulate")}
@@ -102,42 +104,46 @@ export function WhatIfForm({ design, add, close }: Props) {
   );
 }
 
-function Switch({ parameter: { name, usual } }: { readonly parameter: Parameter }) {
+function Fields({ design, parameters }: { readonly design: string; readonly parameters: readonly Parameter[] }) {
+  const language = usePage().language.value;
   return (
-    <label>
-      <input type="checkbox" name={name} defaultChecked={usual === true} /> {name}
-    </label>
+    <div class="what-if-fields">
+      {parameters.map((each) => (
+        <div key={each.name}>
+          <label>
+            {each.name} <Control parameter={each} />
+          </label>
+          <small id={`about-${each.name}`}>
+            {describeMeaning(design, each, language)}
+            {each.type !== "switch" && each.choices === undefined && <i>{describeAllowed(each, language)}</i>}
+          </small>
+        </div>
+      ))}
+    </div>
   );
 }
 
-function Setting({ parameter }: { readonly parameter: Parameter }) {
-  const { name, usual, choices } = parameter;
+function Control({ parameter }: { readonly parameter: Parameter }) {
+  const { name, type, usual, choices } = parameter;
+  const common = { name, "aria-describedby": `about-${name}` };
+  if (type === "switch") return <input {...common} type="checkbox" defaultChecked={usual === true} />;
+  if (choices === undefined)
+    return <input {...common} defaultValue={writeValue(parameter, usual)} autoComplete="off" />;
   return (
-    <label class="what-if-setting">
-      {name}
-      {choices === undefined ? (
-        <input name={name} defaultValue={formatUsual(parameter)} autoComplete="off" />
-      ) : (
-        <select name={name}>
-          {[...new Set([String(usual), ...choices])].map((choice) => (
-            <option key={choice}>{choice}</option>
-          ))}
-        </select>
-      )}
-    </label>
+    <select {...common}>
+      {[...new Set([String(usual), ...choices])].map((choice) => (
+        <option key={choice}>{choice}</option>
+      ))}
+    </select>
   );
 }
 
-function formatUsual(parameter: Parameter): string {
-  return writeChange(parameter, parameter.usual).slice(`${parameter.name}=`.length);
-}
-
-/** Returns the changes for the fields that do not have their usual values. @throws VariantError */
-function listChanges(design: Topology, fields: FormData): string[] {
-  return parametersOf(design).flatMap((parameter) => {
+/** Returns the changes for the fields that do not have their defaults. @throws VariantError */
+function listChanges(design: Topology, parameters: readonly Parameter[], fields: FormData): string[] {
+  return parameters.flatMap((parameter) => {
     const { name, type, usual } = parameter;
     const typed = type === "switch" ? fields.has(name) : (fields.get(name) as string).trim();
-    const written = type === "duration" ? String(typed).replaceAll(" ", "") : typed;
+    const written = type === "text" ? typed : String(typed).replaceAll(" ", "");
     const { [name]: value = usual } = readChanges(design, [`${name}=${written}`]);
     return value === usual ? [] : writeChange(parameter, value);
   });

@@ -7,8 +7,9 @@ import type { RandomStream } from "../../host/random.ts";
 import { ENGINE_SETTINGS } from "../../topologies/definition/engine-settings.ts";
 import {
   hasExtremes,
+  isInRange,
   type DeclaredSettings,
-  type Setting,
+  type DrawnSetting,
   type SettingValue,
 } from "../../topologies/definition/settings.ts";
 import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
@@ -22,11 +23,11 @@ interface Group {
   readonly in: Place;
   /** Names the group's random stream, so that declaring another setting does not change what this group draws. */
   readonly stream: string;
-  readonly members: readonly (readonly [name: string, setting: Setting])[];
+  readonly members: readonly (readonly [name: string, setting: DrawnSetting])[];
 }
 
 function groupsOf(place: Place, declared: DeclaredSettings): Group[] {
-  const groups = new Map<string, [string, Setting][]>();
+  const groups = new Map<string, [string, DrawnSetting][]>();
   for (const [name, setting] of Object.entries(declared)) {
     if (!hasExtremes(setting)) continue;
     const stream = setting.group === undefined ? `${place}/${name}` : `${place}/group/${setting.group}`;
@@ -115,7 +116,7 @@ export function withUsualSettings(plan: Plan, undone: readonly DrawnSettings[]):
 export interface SettingOfRun {
   readonly name: string;
   readonly value: SettingValue;
-  /** Undefined if the design declares no extremes of this name and type, as in a case that is older than the design. */
+  /** Undefined if the design no longer draws this setting or allows this value, as in a case that is older than the design. */
   readonly usual: SettingValue | undefined;
 }
 
@@ -126,7 +127,7 @@ export function valuesOfDrawn(drawn: DrawnSettings, cluster: ClusterConfig, desi
     const value = Reflect.get(cluster[drawn.in] ?? {}, name) as SettingValue | undefined;
     if (value === undefined) return [];
     const setting = declared[name];
-    const fits = setting !== undefined && hasExtremes(setting) && typeof setting.usual === typeof value;
+    const fits = hasExtremes(setting) && isInRange(setting, value);
     return { name, value, usual: fits ? setting.usual : undefined };
   });
 }

@@ -1,11 +1,10 @@
 /** Finds the smallest sets of a design's repairs that keep its results. */
 
 import { isOwnDesign } from "../../topologies/definition/family.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { MODE_SWITCHES, type SwitchedTopology } from "../../topologies/definition/switches.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { nameVariant, parseVariant } from "../../topologies/definition/variant-name.ts";
 import { topologyNamed } from "../catalogue.ts";
-import { builtInParts } from "./built-in-parts.ts";
 import { parametersOf, readChanges, writeChange } from "./parameters.ts";
 
 export interface Repairs {
@@ -21,9 +20,9 @@ export interface Repairs {
  */
 export function repairsOf({ id }: Topology): Repairs {
   const { base, changes } = parseVariant(id);
-  const design = topologyNamed(base) as Topology;
+  const design = topologyNamed(base) as SwitchedTopology;
   const changed = readChanges(design, changes);
-  const sketch = builtInParts(design.id).switches && builtInParts(`${familyOf(base)}:as-written`).switches;
+  const sketch = design[MODE_SWITCHES]?.sketch;
   const parameters = parametersOf(design).map((parameter) => {
     const { name, type, usual } = parameter;
     const unrepaired = sketch?.[name] ?? (type === "switch" && isOwnDesign(base) ? false : usual);

@@ -1,33 +1,30 @@
 /** Builds the design that the name of a variant describes. */
 
 import {
+  findSettingProblem,
   hasExtremes,
   PINNED,
-  SettingError,
+  withDefaults,
   withPinned,
   type DeclaredSettings,
 } from "../../topologies/definition/settings.ts";
+import { MODE_SWITCHES, type SwitchedTopology } from "../../topologies/definition/switches.ts";
 import type { ClusterSettings, Topology } from "../../topologies/definition/topology.ts";
 import { nameVariant } from "../../topologies/definition/variant-name.ts";
-import { builtInParts } from "./built-in-parts.ts";
 import { readChanges, VariantError } from "./parameters.ts";
 
 /** Returns a design with changes. It has the promises of its base. @throws VariantError */
-export function variantOf(base: Topology, changes: readonly string[]): Topology {
+export function variantOf(base: SwitchedTopology, changes: readonly string[]): Topology {
   const id = nameVariant({ base: base.id, changes });
-  const parts = builtInParts(base.id);
-  const { switches = {} } = parts;
+  const switches = base[MODE_SWITCHES];
+  const isSwitch = (name: string): boolean => Object.hasOwn(switches?.declared ?? {}, name);
   const values = Object.entries(readChanges(base, changes));
-  const switched = values.filter((entry): entry is [string, boolean] => Object.hasOwn(switches, entry[0]));
-  const pinned = Object.fromEntries(values.filter(([name]) => !Object.hasOwn(switches, name)));
-  try {
-    parts.check?.({ replicas: 0, engine: {}, settings: pinned });
-  } catch (error) {
-    if (!(error instanceof SettingError)) throw error;
-    throw new VariantError(changes.join("+"), { kind: "refused", reason: error.message });
-  }
-  const rebuilt = switched.length > 0 ? parts.build?.({ ...switches, ...Object.fromEntries(switched) }, id) : undefined;
-  const design = rebuilt ?? base;
+  const switched = values.filter((entry): entry is [string, boolean] => isSwitch(entry[0]));
+  const pinned = Object.fromEntries(values.filter(([name]) => !isSwitch(name)));
+  const problem = findSettingProblem(base.settings ?? {}, pinned);
+  if (problem !== undefined) throw new VariantError(changes.join("+"), { kind: "refused", ...problem });
+  const design =
+    switches !== undefined && switched.length > 0 ? switches.build(Object.fromEntries(switched), id) : base;
   if (switched.length === values.length) return design;
   const variant: Topology = {
     ...design,
@@ -41,10 +38,13 @@ export function variantOf(base: Topology, changes: readonly string[]): Topology 
   return Object.setPrototypeOf(variant, design) as Topology;
 }
 
-/** Makes pinned values the usual ones. The other settings of their groups depend on them, so none is drawn either. */
+/** Makes pinned values the defaults. The other settings of their groups depend on them, so none is drawn either. */
 function withoutDraws(declared: DeclaredSettings, pinned: ClusterSettings): DeclaredSettings {
   const drawn = Object.entries(declared).flatMap(([name, each]) => (hasExtremes(each) ? { name, ...each } : []));
   const groups = drawn.flatMap(({ name, group }) => (Object.hasOwn(pinned, name) ? (group ?? []) : []));
   const dependent = drawn.filter(({ group }) => group !== undefined && groups.includes(group));
-  return { ...declared, ...Object.fromEntries(dependent.map(({ name, usual }) => [name, usual])), ...pinned };
+  return withDefaults(declared, {
+    ...Object.fromEntries(dependent.map(({ name, usual }) => [name, usual])),
+    ...pinned,
+  });
 }

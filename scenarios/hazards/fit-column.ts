@@ -3,7 +3,7 @@ import { sparingOwnSettings } from "../../runs/fit-to-design.ts";
 import { MINUTE } from "../../host/time.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { parametersOf } from "../definition/parameters.ts";
+import { expandSetting } from "../../topologies/definition/settings.ts";
 import type { Duration, Scenario } from "../kit.ts";
 import { HAZARDS } from "./all.ts";
 import { TIMERS } from "./column.ts";
@@ -33,7 +33,10 @@ export function fitColumn(scenario: Scenario, design: Topology): Scenario {
  */
 function findLongestTimer(design: Topology): Duration {
   const isCovered = (timer: Duration): boolean => timer <= MAX_TIMER;
-  const settings = parametersOf(design).flatMap(({ type, usual }) => (type === "duration" ? Number(usual) : []));
+  // A number without a unit may be a timer.
+  const settings = Object.values(design.settings ?? {})
+    .map(expandSetting)
+    .flatMap(({ usual, unit = "duration" }) => (typeof usual === "number" && unit === "duration" ? usual : []));
   const longestSetting = Math.max(0, ...settings.filter(isCovered));
   const promised = design.promises.flatMap((promise) => {
     if ("bound" in promise) return promise.bound;

@@ -26,7 +26,7 @@ export async function askWhatIf({ check, checkAccess, faultline, say, open, addr
   await opener.press("Enter");
   await page.locator(".what-if-form :focus").press("Enter");
   await alert.getByText(say("what-if-unchanged")).waitFor();
-  const timer = page.locator('.what-if-setting input[value$="s"]').first();
+  const timer = page.locator('.what-if-fields input[value$="s"]').first();
   await timer.fill("soon");
   await timer.press("Enter");
   await alert.getByText("=soon").waitFor();

@@ -4,8 +4,15 @@ import { fitToDesign } from "../../runs/fit-to-design.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { buggyTopologies } from "../../scenarios/bugs/catalogue.ts";
 import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
-import { parametersOf, readChanges, writeChange } from "../../scenarios/definition/parameters.ts";
+import {
+  offerParameters,
+  parametersOf,
+  readChanges,
+  writeChange,
+  type Parameter,
+} from "../../scenarios/definition/parameters.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
+import { resolveSettings, withPinned } from "../../topologies/definition/settings.ts";
 import { nameVariant, parseVariant } from "../../topologies/definition/variant-name.ts";
 import { runOn } from "../runs/support/scripted.ts";
 
@@ -37,13 +44,23 @@ test("every design accepts the usual value of each switch and setting as a chang
   }
 });
 
-test("durations are told from other numbers", () => {
-  const durations = (id: string): string[] =>
-    parametersOf(topologyNamed(id)).flatMap(({ name, type }) => (type === "duration" ? name : []));
-  expect(durations("raft")).toEqual(["tick", "patience", "silence", "diskPatience"]);
-  expect(durations("shared-disk")).toEqual(expect.arrayContaining(["lease", "openDelay"]));
-  expect(durations("wal-stream:semi:supervised")).toContain("leaseTerm");
-  expect(durations("wal-stream")).not.toContain("mostLag");
+test("values are read and written in their units", () => {
+  const design = topologyNamed("wal-stream");
+  const values = readChanges(design, ["keptBytes=64KiB", "frameBytes=100", "silence=1.5s", "fallbackAfter=0"]);
+  expect(values).toEqual({ keptBytes: 65_536, frameBytes: 100, silence: 1.5 * SECOND, fallbackAfter: 0 });
+  const written = parametersOf(design).flatMap((each) =>
+    each.name in values ? writeChange(each, values[each.name]) : [],
+  );
+  expect(written).toEqual(["fallbackAfter=0", "silence=1500ms", "keptBytes=64KiB", "frameBytes=100B"]);
+});
+
+test("the operator's settings are offered first, and the internal ones only accepted", () => {
+  const names = (parameters: readonly Parameter[]): string[] => parameters.map(({ name }) => name);
+  const { main, advanced } = offerParameters(topologyNamed("wal-stream:semi:supervised"));
+  expect(names(main)).toEqual(expect.arrayContaining(["leaseTerm", "acknowledge"]));
+  expect(names(advanced)).toContain("clockError");
+  expect(names([...main, ...advanced])).not.toContain("asWritten");
+  expect(topologyNamed("raft+founders=2").id).toBe("raft:read-index+founders=2");
 });
 
 test.each([
@@ -54,8 +71,21 @@ test.each([
   ["shared-disk+lease=5", "value"],
   ["shared-disk+leases=5s", "value"],
   ["raft+electionTicks=5s", "value"],
-  ["sharded+placement=range", "value"],
+  ["wal-stream+mostLag=1s", "value"],
+  ["raft+keptBytes=1s", "value"],
+  ["sharded+placement=range", "refused"],
   ["sharded+shards=0", "refused"],
+  ["sharded+boundaries=p h", "refused"],
+  ["sharded:wal-stream+copies=1", "refused"],
+  ["raft+tick=0", "refused"],
+  ["raft+heartbeatTicks=50", "refused"],
+  ["raft+electionTicks=2", "refused"],
+  ["raft+electionTicks=14", "refused"],
+  ["raft+leaders=node-1,", "refused"],
+  ["upgrade:semi+tick=0", "refused"],
+  ["wal-stream+fallbackAfter=-1s", "refused"],
+  ["wal-stream+fallbackAfter=99999999999h", "refused"],
+  ["wal-stream:semi:supervised+leaseTerm=10s", "refused"],
 ])("%s is refused", (name, kind) => {
   expect(() => topologyNamed(name)).toThrow(
     expect.objectContaining({ problem: expect.objectContaining({ kind }) as unknown }),
@@ -63,11 +93,16 @@ test.each([
 });
 
 test("a flaw of the sharded cluster can be switched off", () => {
-  expect(topologyNamed("sharded:as-written").settings).toMatchObject({ reads: "local", naiveReads: true });
-  expect(topologyNamed("sharded:as-written+no-any-replica").settings).toMatchObject({
-    reads: "read-index",
-    naiveReads: true,
-  });
+  const defaultsOf = (id: string) => resolveSettings({ replicas: 2, engine: {} }, topologyNamed(id).settings);
+  expect(defaultsOf("sharded:as-written")).toMatchObject({ reads: "local", naiveReads: true });
+  expect(defaultsOf("sharded:as-written+no-any-replica")).toMatchObject({ reads: "read-index", naiveReads: true });
+});
+
+test("a plan's value that contradicts a variant returns to its default", () => {
+  const config = { replicas: 2, engine: {}, settings: { leaseTerm: 3 * SECOND, leaseInterval: SECOND } };
+  const usedBy = (change: string) => withPinned(config, topologyNamed(`wal-stream:semi:supervised+${change}`)).settings;
+  expect(usedBy("leaseInterval=2s")).toEqual({ leaseTerm: 3 * SECOND, leaseInterval: 2 * SECOND });
+  expect(usedBy("leaseInterval=5s")).toEqual({ leaseInterval: 5 * SECOND });
 });
 
 test("a variant's setting is never drawn, and neither are those that depend on it", () => {

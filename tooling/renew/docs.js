@@ -10,6 +10,7 @@ import { COMMAND_INPUTS, generating, loadProduct, readText, ROOT, withPart } fro
 import { unsupportedReference } from "./unsupported-reference.js";
 
 const METRICS = "docs/json.md";
+const DESIGNS = "docs/designs.md";
 const OWN_TESTS = "docs/own-tests.md";
 const COMMAND_REFERENCE = "tooling/renew/command-reference.ts";
 const TEMPLATES = "cli/project/templates";
@@ -30,6 +31,7 @@ export const docs = {
     files: [
       ...COMMAND_INPUTS.files,
       COMMAND_REFERENCE,
+      "tooling/renew/setting-table.ts",
       "tooling/renew/unsupported-reference.js",
       "tooling/renew/unsupported-tables.ts",
       "package.json",
@@ -42,8 +44,9 @@ export const docs = {
 
   ...generating(async () => {
     const pages = await generateApiPages();
-    const { GENERATED_PAGES, listMetrics, renewSeeds, collectUnsupported } = await loadProduct();
+    const { GENERATED_PAGES, listMetrics, renewSeeds, collectUnsupported, tabulateSettings } = await loadProduct();
     pages.set("docs/unsupported.md", unsupportedReference(collectUnsupported()));
+    pages.set(DESIGNS, withPart(readText(DESIGNS), "settings", tabulateSettings()));
     pages.set(METRICS, withPart(readText(METRICS), "metrics", listMetrics({ forClaims: false })));
     pages.set(OWN_TESTS, withPart(readText(OWN_TESTS), "metrics", listMetrics({ forClaims: true })));
     for (const { path, write } of GENERATED_PAGES)

@@ -23,6 +23,7 @@ export { CELL_METRICS } from "../../report/hazard-table.ts";
 export { RANGE_VARIANTS, recordVariants } from "./record-variants.ts";
 export { digestCatalogue, digestMeasurements, digestRuns } from "./sample-runs.ts";
 export { renewSeeds } from "./seeds.ts";
+export { tabulateSettings } from "./setting-table.ts";
 export { collectUnsupported } from "./unsupported-tables.ts";
 
 /** Returns what `faultline start` prints about a report on Linux. */

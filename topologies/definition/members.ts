@@ -1,20 +1,26 @@
 /** The parts that nodes have in a cluster across sites: full members, standbys, witnesses and preferred leaders. */
 import { nodeNames } from "../replication/local-disks.ts";
+import { count, words } from "./declare.ts";
+import { resolveSettings, type DeclaredSettings } from "./settings.ts";
 import { protocolOf } from "./protocol.ts";
-import { resolveSettings, SettingError, type DeclaredSettings } from "./settings.ts";
 import type { ClusterConfig, Topology } from "./topology.ts";
 
-/** The settings with their usual values. A design declares those that it honours. */
+/** The settings of a design whose nodes all hold data. */
+export const DATA_MEMBER_SETTINGS = {
+  standbys: count(0, "how many nodes after the full members serve reads, but never vote or delay a write", {
+    min: 0,
+    level: "operator",
+  }),
+  leaders: words("the preferred leaders, best first; commas join equally good ones", {
+    format: { example: "node-1,node-2 node-3", accepts: (value) => /^(node-[1-9]\d*([, ](?!$)|$))*$/.test(value) },
+    level: "operator",
+  }),
+};
+
+/** A design declares those that it honours. */
 export const MEMBER_SETTINGS = {
-  /** How many nodes hold data and serve reads, but never vote and are never waited for. They follow the full members. */
-  standbys: 0,
-  /** How many nodes vote, but hold no data. They are the last nodes. */
-  witnesses: 0,
-  /**
-   * The nodes that should lead, best first and separated by spaces. Commas join equally good ones, as in
-   * "node-1,node-2 node-3". The other nodes come last.
-   */
-  leaders: "",
+  ...DATA_MEMBER_SETTINGS,
+  witnesses: count(0, "how many of the last nodes vote for the lease, but hold no data", { min: 0, level: "operator" }),
 };
 
 /** The nodes of a cluster by their parts, in the order of the placement. */
@@ -36,9 +42,7 @@ export function membersOf(config: ClusterConfig): Members {
 /** Returns the preferred leaders in groups of equally good ones, the best group first. @throws SettingError */
 export function leadersOf(config: ClusterConfig): string[][] {
   const { leaders } = resolveSettings(config, MEMBER_SETTINGS);
-  const groups = leaders === "" ? [] : leaders.split(" ").map((group) => group.split(","));
-  if (groups.flat().every((node) => /^node-[1-9]\d*$/.test(node))) return groups;
-  throw new SettingError("leaders", leaders, 'names of nodes, as in "node-1,node-2 node-3"');
+  return leaders === "" ? [] : leaders.split(" ").map((group) => group.split(","));
 }
 
 /** Returns those of some nodes that are most preferred as leaders, in their order. That is all if none is preferred. */

@@ -20,6 +20,7 @@ import { BackupNode } from "./backup-node.ts";
 import { BACKUP_NODE, onCall, restoreAction, surveyBackup } from "./operator.ts";
 import { defaultObjectStoreParts, type ObjectStoreParts } from "./parts.ts";
 import { storeIsRestorable } from "./checks/restorable.ts";
+import { CLUSTER_SETTINGS } from "../definition/cluster-settings.ts";
 import { BACKUP_SETTINGS, WRITER_SETTINGS } from "./settings.ts";
 import { showLog } from "./show-log.ts";
 import { WRITER_NODES, WriterNode } from "./writer-node.ts";
@@ -52,8 +53,8 @@ export function backupMode(id: string, parts: ObjectStoreParts): Topology {
       ...PROMISES,
     ],
     faultModel: withLeases(toleratesLostDisks("any"), false),
+    settings: { ...BACKUP_SETTINGS, ...CLUSTER_SETTINGS },
     protocol: { ...UNREPLICATED, storage: "backup", failover: "operator" },
-    settings: BACKUP_SETTINGS,
     opensEngine: true,
     services: ["object-store"],
     showObjects: showLog,
@@ -88,8 +89,8 @@ export function writerMode(id: string, parts: ObjectStoreParts): Topology {
       ...PROMISES,
     ],
     faultModel: withLeases(toleratesLostDisks("any"), true),
+    settings: { ...WRITER_SETTINGS, ...CLUSTER_SETTINGS },
     protocol: { ...UNREPLICATED, storage: "object-store", reads: "lease", failover: "storage", detector: "lease" },
-    settings: WRITER_SETTINGS,
     opensEngine: true,
     services: ["object-store"],
     showObjects: showLog,

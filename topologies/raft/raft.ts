@@ -11,7 +11,9 @@ import { isIdempotentInRaft } from "../serving/idempotent-requests.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
 import { withLeases } from "../definition/fault-model.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks, surveyed } from "../replication/local-disks.ts";
-import { MEMBER_SETTINGS } from "../definition/members.ts";
+import { CLUSTER_SETTINGS } from "../definition/cluster-settings.ts";
+import { withDefaults } from "../definition/settings.ts";
+import { DATA_MEMBER_SETTINGS } from "../definition/members.ts";
 import { holding } from "../definition/roles.ts";
 import { SERVICE, type ModePromise } from "../definition/promises.ts";
 import { UNREPLICATED, type Protocol } from "../definition/protocol.ts";
@@ -97,7 +99,7 @@ export function raft({ id, summary, settings, promises, parts = defaultRaftParts
     summary,
     promises,
     faultModel: withLeases(FAULT_MODEL, settings.reads === "lease"),
-    settings: { ...RAFT_SETTINGS, standbys: MEMBER_SETTINGS.standbys, leaders: MEMBER_SETTINGS.leaders, ...settings },
+    settings: { ...withDefaults(RAFT_SETTINGS, settings), ...DATA_MEMBER_SETTINGS, ...CLUSTER_SETTINGS },
     protocol: (config) => raftProtocolOf(raftSettingsOf(config, settings)),
     opensEngine: true,
     roles: [

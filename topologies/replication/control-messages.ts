@@ -8,7 +8,7 @@ import type { Host } from "../../host/host.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { isNatural } from "../serving/protocol.ts";
 import { sendRequest } from "../clients/send-request.ts";
-import { timeoutFor } from "../definition/settings.ts";
+import { timeoutFor } from "../definition/cluster-settings.ts";
 import type { ClusterConfig } from "../definition/topology.ts";
 import type { SurveyAnswer } from "./local-disks.ts";
 

@@ -12,7 +12,7 @@ export const COORDINATOR = 0;
 export const MAP_KEY = "map";
 
 /** All groups of a cluster. */
-export function groupsOf({ shards }: ShardedSettings): number[] {
+export function groupsOf({ shards }: Pick<ShardedSettings, "shards">): number[] {
   return Array.from({ length: shards + 1 }, (_, group) => group);
 }
 
@@ -40,7 +40,7 @@ export function seatOf(settings: ShardedSettings, group: number): ShardSeat {
  */
 export function foundersOf(
   config: ClusterConfig,
-  { copies, coordinators, raft }: ShardedSettings,
+  { copies, coordinators, raft }: Pick<ShardedSettings, "copies" | "coordinators"> & { raft: { founders: number } },
   group: number,
 ): string[] {
   const all = nodeNames(config);

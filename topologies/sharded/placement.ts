@@ -1,7 +1,6 @@
 import { crc32c } from "../../engine/base/crc32c.ts";
 import { encodeUtf8 } from "../../host/utf8.ts";
 import { compareKeys } from "../operations/key-order.ts";
-import { SettingError } from "../definition/settings.ts";
 import { FIRST_TOKEN, type Route, RouteTable } from "./route-table.ts";
 
 /**
@@ -17,7 +16,8 @@ import { FIRST_TOKEN, type Route, RouteTable } from "./route-table.ts";
  * - "modulo": one slot for each group, the proposal's `hash(key) % shards.len()`. One more group would change the slot
  *   of nearly every key.
  */
-export type PlacementKind = "ranges" | "slots" | "ring" | "modulo";
+export const PLACEMENT_KINDS = ["slots", "ranges", "ring", "modulo"] as const;
+export type PlacementKind = (typeof PLACEMENT_KINDS)[number];
 
 /** The same number as in Redis Cluster. */
 export const SLOTS = 16_384;
@@ -61,13 +61,19 @@ function ringToken(text: string): string {
   return ((hash ^ (hash >>> 16)) >>> 0).toString(16).padStart(RING_DIGITS, "0");
 }
 
-/** @throws SettingError */
-export function placementOf(kind: string, shards: number): Placement {
+export function placementOf(kind: PlacementKind, shards: number): Placement {
   if (kind === "ranges") return RANGES;
   if (kind === "slots") return hashed(SLOTS);
-  if (kind === "ring") return RING;
-  if (kind === "modulo") return hashed(shards);
-  throw new SettingError("placement", kind, "ranges, slots, ring or modulo");
+  return kind === "ring" ? RING : hashed(shards);
+}
+
+function splitBoundaries(boundaries: string): string[] {
+  return boundaries.split(" ").filter((boundary) => boundary !== "");
+}
+
+/** Whether keys that are separated by spaces are in ascending order. */
+export function isAscending(boundaries: string): boolean {
+  return splitBoundaries(boundaries).every((key, at, keys) => compareKeys(keys[at - 1] ?? FIRST_TOKEN, key) < 0);
 }
 
 /** What determines the first routes of a cluster. */
@@ -93,7 +99,7 @@ export function initialRoutes(initial: InitialPlacement, first = 1): RouteTable 
   const slots = placement === "modulo" ? shards : SLOTS;
   const ends =
     placement === "ranges"
-      ? boundaries.split(" ").filter((boundary) => boundary !== "")
+      ? splitBoundaries(boundaries)
       : Array.from({ length: shards - 1 }, (_, index) => slotToken(Math.floor((slots * (index + 1)) / shards)));
   const starts = [FIRST_TOKEN, ...ends];
   return new RouteTable(

@@ -1,51 +1,41 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { raftSettingsOf, type RaftSettings } from "../raft/group/settings.ts";
-import { resolveSettings, SettingError, type SettingValues } from "../definition/settings.ts";
+import { bytes, choice, count, duration, flag, internal, words } from "../definition/declare.ts";
+import { resolveSettings, withDefaults, type SettingValues } from "../definition/settings.ts";
 import type { ClusterConfig } from "../definition/topology.ts";
-import { placementOf, type PlacementKind } from "./placement.ts";
+import { isAscending, PLACEMENT_KINDS, type PlacementKind } from "./placement.ts";
 
-/** Settings of the sharded cluster, in addition to those of its Raft groups. Durations are in nanoseconds. */
+/** The settings that say where keys are stored, whatever protocol the groups use. */
+export const LAYOUT_SETTINGS = {
+  shards: count(3, "how many groups share the data", { max: 1_024, level: "operator" }),
+  copies: count(3, "how many nodes store each group's data", { level: "operator" }),
+  placement: choice("slots", PLACEMENT_KINDS, "how keys are assigned to groups", { level: "operator" }),
+  boundaries: words("with ranges: the keys at which they end at first, in ascending order", {
+    format: { example: "h p", accepts: isAscending },
+  }),
+  // More points make the shares more equal, and the shard map larger.
+  virtualNodes: count(16, "with a ring: how many points each group has on it", { max: 1_024 }),
+};
+
+/** Settings of the sharded cluster, in addition to those of its Raft groups. switches.ts explains the internal ones. */
 export const SHARDED_SETTINGS = {
-  /** Number of groups that store data. */
-  shards: 3,
-  /** Number of nodes that store a copy of each group's data. */
-  copies: 3,
-  placement: "slots",
-  /** Number of nodes that store the shard map. 0: the same as `copies`. */
-  coordinators: 0,
-  /**
-   * Whether clients find a key's group by `hash(key) % shards`, although groups own ranges of tokens. Groups then serve
-   * every key that they are asked for, like the proposal's code, which never looks at a shard's `key_range`.
-   */
-  hashOverRanges: false,
-  /** Whether a client reads keys of several groups one group after the other, so that changes may happen in between. */
-  naiveReads: false,
-  /** Whether a client always sends changes to the first leader it found, like the proposal's `shard.primary.put`. */
-  fixedPrimary: false,
-  /** Keys at which ranges end when the cluster begins, in order and separated by spaces. */
-  boundaries: "",
-  /**
-   * Number of points that each group has on a hash ring. More points make the shares more equal, and the shard map
-   * larger.
-   */
-  virtualNodes: 16,
-  /** Whether all nodes are made to lead about as many groups. */
-  balanceLeaders: true,
-  /** How often the coordinator balances the load of the groups, by splitting and moving ranges. 0: never. */
-  balanceEvery: 0,
-  /** A range with more requests than this between two samples is hot. */
-  hotAbove: 200,
-  /** The size in bytes of the parts in which a range moves to another group. */
-  partBytes: { usual: 1 << 16, extremes: [1, 256] },
-  /** How long a client waits for a transaction's lock before it settles that transaction itself. */
-  lockPatience: { usual: 700 * MILLISECOND, extremes: [0] },
+  ...LAYOUT_SETTINGS,
+  coordinators: count(0, "how many nodes store the shard map; 0 for as many as copies", { min: 0 }),
+  hashOverRanges: internal(false),
+  naiveReads: internal(false),
+  fixedPrimary: internal(false),
+  balanceLeaders: flag(true, "all nodes lead about as many groups"),
+  balanceEvery: duration(0, "how often hot ranges are split and moved; 0 for never", { min: 0 }),
+  hotAbove: count(200, "a range with more requests between two samples is hot", { min: 0 }),
+  partBytes: bytes(1 << 16, "the size of the parts in which a range moves", { extremes: [1, 256] }),
+  lockPatience: duration(700 * MILLISECOND, "how long a client waits for a lock before it settles the transaction", {
+    min: 0,
+    max: 60 * SECOND,
+    extremes: [0],
+  }),
 };
 
-export type ShardedSettings = Readonly<
-  Omit<SettingValues<typeof SHARDED_SETTINGS>, "placement"> & { placement: PlacementKind }
-> & {
-  readonly raft: RaftSettings;
-};
+export type ShardedSettings = Readonly<SettingValues<typeof SHARDED_SETTINGS>> & { readonly raft: RaftSettings };
 
 /** The settings that define a mode. */
 export interface ModeSettings {
@@ -67,11 +57,5 @@ export interface ModeSettings {
  */
 export function shardedSettingsOf(config: ClusterConfig, mode: ModeSettings): ShardedSettings {
   const { reads, ...own } = mode;
-  const { placement, ...rest } = resolveSettings(config, { ...SHARDED_SETTINGS, ...own });
-  placementOf(placement, 1);
-  if (rest.shards === 0) throw new SettingError("shards", 0, "at least 1");
-  if (rest.virtualNodes === 0) throw new SettingError("virtualNodes", 0, "at least 1");
-  if (rest.copies === 0) throw new SettingError("copies", 0, "at least 1");
-  if (rest.lockPatience > 60 * SECOND) throw new SettingError("lockPatience", rest.lockPatience, "a minute at most");
-  return { ...rest, placement: placement as PlacementKind, raft: raftSettingsOf(config, { reads }) };
+  return { ...resolveSettings(config, withDefaults(SHARDED_SETTINGS, own)), raft: raftSettingsOf(config, { reads }) };
 }

@@ -10,12 +10,16 @@ import { isIdempotentInShards } from "../serving/idempotent-requests.ts";
 import { contentsAgree } from "../checks/contents-agree.ts";
 import { withLeases } from "../definition/fault-model.ts";
 import { toleratesLostDisks, nodeNames, onLocalDisks } from "../replication/local-disks.ts";
+import { CLUSTER_SETTINGS } from "../definition/cluster-settings.ts";
+import { internal } from "../definition/declare.ts";
+import { withDefaults } from "../definition/settings.ts";
+import { MODE_SWITCHES, type Positions, type SwitchedTopology } from "../definition/switches.ts";
 import { MEMBER_SETTINGS } from "../definition/members.ts";
 import { holding } from "../definition/roles.ts";
 import { raftInvariants } from "../raft/checks/invariants.ts";
 import { idleRate, RAFT_SETTINGS } from "../raft/group/settings.ts";
 import { SERVICE, type ModePromise } from "../definition/promises.ts";
-import type { NodeState, Topology } from "../definition/topology.ts";
+import type { NodeState } from "../definition/topology.ts";
 import { raftProtocolOf } from "../raft/raft.ts";
 import { balancerHelps } from "./checks/balance-invariant.ts";
 import { shardedComplexity } from "./checks/complexity.ts";
@@ -33,7 +37,7 @@ import { defaultShardedParts, type ShardedParts } from "./parts.ts";
 import { SHARDED_SETTINGS, shardedSettingsOf, type ModeSettings } from "./settings.ts";
 import { ShardedClient } from "./client/sharded-client.ts";
 import { survey } from "./survey.ts";
-import { AS_WRITTEN_BASE, withShardSwitches } from "./switches.ts";
+import { AS_WRITTEN, declareSwitches, withShardSwitches } from "./switches.ts";
 
 /**
  * A sharded cluster: the data is divided among many Raft groups that run on the same nodes.
@@ -77,17 +81,31 @@ function coordinatorsIn(nodes: ReadonlyMap<string, NodeState>): string[] {
   );
 }
 
+const SETTINGS = {
+  ...RAFT_SETTINGS,
+  ...SHARDED_SETTINGS,
+  leaders: MEMBER_SETTINGS.leaders,
+  ...CLUSTER_SETTINGS,
+  /** Whether clients read only from the nodes on which a group began. No replica moves during a measurement. */
+  readFromFounders: internal(false),
+};
+
 /** The definition of a mode. */
 interface Mode {
   readonly id: string;
   readonly summary: string;
+  /** The settings with every switch off. */
   readonly settings: ModeSettings;
+  /** Default: all are off. */
+  readonly switches?: Positions;
   readonly promises: readonly ModePromise[];
   readonly parts?: ShardedParts;
 }
 
 /** Creates a mode of the sharded cluster. */
-export function sharded({ id, summary, settings: mode, promises, parts = defaultShardedParts }: Mode): Topology {
+export function sharded(definition: Mode): SwitchedTopology {
+  const { id, summary, switches = {}, promises, parts = defaultShardedParts } = definition;
+  const mode = withShardSwitches(definition.settings, switches);
   return {
     id,
     summary,
@@ -95,7 +113,18 @@ export function sharded({ id, summary, settings: mode, promises, parts = default
     // In each group, fewer than half of the voters may lose their disks. If all groups have the same hosts, this limits
     // the hosts as well.
     faultModel: withLeases(toleratesLostDisks("minority", "bit-rot"), mode.reads === "lease"),
-    settings: { ...RAFT_SETTINGS, ...SHARDED_SETTINGS, leaders: MEMBER_SETTINGS.leaders, ...mode },
+    settings: withDefaults(SETTINGS, { ...mode }),
+    [MODE_SWITCHES]: {
+      declared: declareSwitches(switches),
+      sketch: AS_WRITTEN,
+      build: (changed, name) =>
+        sharded({
+          ...definition,
+          id: name,
+          summary: `many Raft groups share the data out: ${name.slice("sharded:".length)}`,
+          switches: { ...switches, ...changed },
+        }),
+    },
     protocol: (config) => {
       const { raft, placement, fixedPrimary } = shardedSettingsOf(config, mode);
       // The groups still elect new leaders, but clients with a fixed primary never ask them.
@@ -155,17 +184,12 @@ export const shardedLease = sharded({
   promises: CAREFUL,
 });
 
-/** The proposal's code: see {@link SHARD_SWITCHES}, which are all on. */
+/** The proposal's code: see switches.ts. */
 export const shardedAsWritten = sharded({
   id: "sharded:as-written",
   summary:
     "shards own ranges but are found by hash, any replica answers reads, and primary and coordinator are fixed (as written)",
-  settings: withShardSwitches(AS_WRITTEN_BASE),
+  settings: { reads: "read-index", boundaries: "h p" },
+  switches: AS_WRITTEN,
   promises: CAREFUL,
 });
-
-/** Creates a mode with some parts of the proposal's code, such as "sharded:read-index+any-replica". */
-export function shardedWith(base: ModeSettings, switches: Readonly<Record<string, boolean>>, id: string): Topology {
-  const summary = `many Raft groups share the data out: ${id.slice("sharded:".length)}`;
-  return sharded({ id, summary, settings: withShardSwitches(base, switches), promises: CAREFUL });
-}

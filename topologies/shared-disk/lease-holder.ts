@@ -1,5 +1,5 @@
 import { MILLISECOND, type Duration, type MonotonicTime } from "../../host/time.ts";
-import { timeoutFor } from "../definition/settings.ts";
+import { timeoutFor } from "../definition/cluster-settings.ts";
 import { trace } from "./events.ts";
 import { JoinedRuns } from "./joined-runs.ts";
 import { SHARED_DISK_MARKS } from "./marks.ts";

@@ -10,7 +10,7 @@ import type { EpochClaims } from "./epoch-claims.ts";
 import { epochsOf, type NodeGroup } from "./groups.ts";
 import type { SharedDiskParts } from "./parts.ts";
 import { PEER_PORT, PeerProtocol, type PeerReply, type PeerRequest } from "./peer-protocol.ts";
-import { DEFAULT_SETTINGS, type SharedDiskSettings } from "./settings.ts";
+import { DISK_SETTINGS, type SharedDiskSettings } from "./settings.ts";
 import type { Switches } from "./switches.ts";
 
 /** What all components of a node share. */
@@ -36,7 +36,7 @@ export class NodeContext {
     this.config = config;
     this.switches = switches;
     this.parts = parts;
-    this.settings = resolveSettings(config, DEFAULT_SETTINGS);
+    this.settings = resolveSettings(config, DISK_SETTINGS);
     this.peers = group.nodes.filter((node) => node !== host.name);
     this.first = group.nodes[0] === host.name;
     this.directory = `${DATABASE_DIRECTORY}${group.suffix}`;

@@ -3,7 +3,7 @@ import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { OperationError } from "../clients/client-interface.ts";
 import { NodeCaller } from "../clients/cluster-client.ts";
 import type { CommonEvent } from "../definition/events.ts";
-import { timeoutFor } from "../definition/settings.ts";
+import { timeoutFor } from "../definition/cluster-settings.ts";
 import type { ClusterConfig, OnCall, OperatorAction } from "../definition/topology.ts";
 import { trace } from "./events.ts";
 import { askPeer } from "./node-context.ts";

@@ -25,7 +25,7 @@ import { positionsNeverRegress } from "../checks/position-invariant.ts";
 import { holding } from "../definition/roles.ts";
 import { RoutedClient } from "../clients/routed-client.ts";
 import type { ModePromise } from "../definition/promises.ts";
-import type { ClusterConfig, Topology } from "../definition/topology.ts";
+import type { ClusterConfig } from "../definition/topology.ts";
 import {
   positionsRiseWithinEpoch,
   readsReleaseTables,
@@ -40,8 +40,9 @@ import { SharedDiskNode } from "./node.ts";
 import { defaultSharedDiskParts } from "./parts.ts";
 import { NOTICE_PORT } from "./peer-protocol.ts";
 import { promoteAction, watchOverPrimary } from "./promotion.ts";
-import { DEFAULT_SETTINGS } from "./settings.ts";
-import { formatSwitches, type Switches } from "./switches.ts";
+import { MODE_SWITCHES, type SwitchedTopology } from "../definition/switches.ts";
+import { declareDiskSettings, DISK_SETTINGS } from "./settings.ts";
+import { AS_WRITTEN, declareSwitches, formatSwitches, type Switches } from "./switches.ts";
 import { modeOf } from "../definition/family.ts";
 import { UNREPLICATED } from "../definition/protocol.ts";
 
@@ -77,7 +78,7 @@ const AS_WRITTEN_PROMISES: readonly ModePromise[] = [
 const CAREFUL_PROMISES: readonly ModePromise[] = [
   { property: "reads-answered", unless: "faults" },
   { property: "values-written" },
-  { property: "staleness-bounded", bound: DEFAULT_SETTINGS.stalenessBound },
+  { property: "staleness-bounded", bound: DISK_SETTINGS.stalenessBound.usual },
   { property: "session-reads", positions: "exact" },
   { property: "fresh-as-asked" },
   { property: "linearizable", of: "primary" },
@@ -123,7 +124,7 @@ export function sharedDisk(
   switches: Switches,
   id = `${DESIGN}:${formatSwitches(switches)}`,
   parts = defaultSharedDiskParts,
-): Topology {
+): SwitchedTopology {
   // Modes derived from the careful one are judged by its promises, which shows what happens when a switch is off.
   const careful = modeOf(id) !== `${DESIGN}:as-written`;
   const posix = switches["posix-disk"];
@@ -136,7 +137,12 @@ export function sharedDisk(
     summary: summaryOf(id, switches),
     promises: careful ? CAREFUL_PROMISES : AS_WRITTEN_PROMISES,
     faultModel: withLeases(posix ? POSIX_FAULTS : careful ? CAREFUL_FAULTS : AS_WRITTEN_FAULTS, isTimed),
-    settings: DEFAULT_SETTINGS,
+    settings: declareDiskSettings(switches),
+    [MODE_SWITCHES]: {
+      declared: declareSwitches(switches),
+      sketch: AS_WRITTEN,
+      build: (changed, name) => sharedDisk({ ...switches, ...changed }, name, parts),
+    },
     protocol: { ...UNREPLICATED, storage: "shared-disk", failover: switches.promotion ? "operator" : "none" },
     opensEngine: true,
     roles: [

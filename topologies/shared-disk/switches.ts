@@ -1,9 +1,12 @@
+import { flag } from "../definition/declare.ts";
+import type { DeclaredSettings } from "../definition/settings.ts";
+
 /**
  * The ways to deal with a shared disk, each with its own switch. Most of them come from section Q2 of the evaluated
  * document (docs/designs.md). Switches are independent, so any combination can be run and the effect of each one
  * measured.
  */
-export const SWITCHES = {
+const SWITCHES = {
   // Protection against deleting files that replicas still read.
   "deferred-deletion": "the primary deletes obsolete files only after a delay",
   leases: "replicas lease the tables they read from the primary, which keeps them until the lease ends",
@@ -77,8 +80,15 @@ export const CAREFUL: Switches = switchedOn(
   "promotion",
 );
 
+/** Declares the switches of a mode. The repairs of the careful mode are listed first. */
+export function declareSwitches(switches: Switches): DeclaredSettings {
+  const declare = (name: SwitchName) =>
+    flag(switches[name], SWITCHES[name], { level: CAREFUL[name] && !AS_WRITTEN[name] ? "operator" : "advanced" });
+  return Object.fromEntries(SWITCH_NAMES.map((name) => [name, declare(name)]));
+}
+
 /** The modes on which others are based, by the name in their id. */
-export const BASES: ReadonlyMap<string, Switches> = new Map([
+const BASES: ReadonlyMap<string, Switches> = new Map([
   ["as-written", AS_WRITTEN],
   ["careful", CAREFUL],
 ]);

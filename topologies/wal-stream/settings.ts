@@ -1,71 +1,80 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import type { SyncMode } from "../clients/client-interface.ts";
-import { resolveSettings, SettingError, type SettingValues } from "../definition/settings.ts";
+import { bytes, choice, count, duration, internal, withLevel } from "../definition/declare.ts";
+import { resolveSettings, withDefaults, type DeclaredSettings, type SettingValues } from "../definition/settings.ts";
 import type { ClusterConfig } from "../definition/topology.ts";
 
 /**
  * When a replica acknowledges an entry. "received": on arrival, so a crash may lose it. "flushed": once it is durable.
  * "applied": once the replica's reads show it, which is before the primary's do, like PostgreSQL's `remote_apply`.
  */
-export type AcknowledgementPoint = "received" | "flushed" | "applied";
+const ACKNOWLEDGEMENT_POINTS = ["received", "flushed", "applied"] as const;
+export type AcknowledgementPoint = (typeof ACKNOWLEDGEMENT_POINTS)[number];
 
 /** The default limits on changes that wait for acknowledgements. Further changes are refused. They suit one rack. */
 export const STREAM_WINDOWS = { unpublishedEntries: 1_024, unpublishedBytes: 4 << 20 };
 
-/**
- * The settings with their usual values. Durations are in nanoseconds. Limits at which a node refuses a request have no
- * extremes, because a calm cluster promises to serve.
- */
-export const STREAM_SETTINGS = {
-  /** The acknowledgement that a change waits for by default: "async", "semi" or "full". */
-  sync: "async",
-  acknowledge: "flushed",
+/** Limits at which a node refuses a request have no extremes, because a calm cluster promises to serve. */
+const STREAM_SETTINGS = {
+  sync: choice("async", ["async", "semi", "full"], "whether a write waits for no replica, for one, or for all"),
+  acknowledge: choice("flushed", ACKNOWLEDGEMENT_POINTS, "when a replica acknowledges a write", { level: "operator" }),
   /** Whether changes become visible on the primary before they wait for replicas, which is the document's order. */
-  asWritten: false,
-  /** How long a change waits for its acknowledgements before its client is told that the result is unknown. */
-  waitTimeout: 2 * SECOND,
-  /**
-   * After a change has waited for so long, the primary runs alone until a replica has caught up, like MySQL after
-   * `rpl_semi_sync_source_timeout`. A failover can then lose acknowledged writes. 0 turns this off.
-   */
-  fallbackAfter: 0,
-  ...STREAM_WINDOWS,
-  /** Changes are refused while every replica lags by more than this number of entries. 0 turns this off. */
-  mostLag: 0,
-  /** The longest time that a working connection is silent. */
-  heartbeat: 200 * MILLISECOND,
-  /** The silence after which a connection is considered broken. */
-  silence: SECOND,
-  /** The same limit while data is copied, when either side may be busy for long. */
-  copySilence: 10 * SECOND,
-  /** How long replicas may wait to learn what was published if no entries follow. */
-  noticeDelay: { usual: 10 * MILLISECOND, extremes: [0] },
-  /** The size of the log that is kept for disconnected replicas. */
-  keptBytes: { usual: 256 << 10, extremes: [1, 256, 1], group: "log" },
-  /** The maximum size of the log. A replica that needs older entries must copy all data. */
-  mostKeptBytes: { usual: 4 << 20, extremes: [2_048, 2_048, 65_536], group: "log" },
-  /** The log is dropped in whole segments, so a short log needs small ones. */
-  segmentBytes: { usual: 64 << 10, extremes: [128, 256, 256], group: "log" },
-  /** The maximum size of the entries in a frame. A single larger entry is still sent. */
-  frameBytes: { usual: 64 << 10, extremes: [1] },
-  chunkBytes: { usual: 32 << 10, extremes: [256] },
-  /** The maximum number of diverged keys that a rewind restores. Above it, all data is copied. */
-  rewoundKeys: { usual: 10_000, extremes: [1] },
-  /** How long a read waits for a node to have data, and for a replica to reach the required position. */
-  readPatience: 500 * MILLISECOND,
-  /** How much slower a replica's clock may run, in parts per million, when it calculates the age of its data. */
-  clockError: 125_000,
+  asWritten: internal(false),
+  waitTimeout: duration(2 * SECOND, "how long a write waits for replicas before its result is unknown", {
+    level: "operator",
+  }),
+  // MySQL calls this `rpl_semi_sync_source_timeout`.
+  fallbackAfter: duration(0, "the wait after which the primary goes on alone, and may lose writes; 0 for never", {
+    min: 0,
+    level: "operator",
+  }),
+  unpublishedEntries: count(STREAM_WINDOWS.unpublishedEntries, "waiting writes at which the primary refuses more"),
+  unpublishedBytes: bytes(STREAM_WINDOWS.unpublishedBytes, "waiting data at which the primary refuses writes"),
+  mostLag: count(0, "writes are refused while every replica lags by more entries; 0 for no limit", {
+    min: 0,
+    level: "operator",
+  }),
+  heartbeat: duration(200 * MILLISECOND, "the time between two heartbeats"),
+  silence: duration(SECOND, "how long a connection may be silent before it is replaced", {
+    above: { setting: "heartbeat" },
+  }),
+  copySilence: duration(10 * SECOND, "how long a connection may be silent while all data is copied"),
+  noticeDelay: duration(10 * MILLISECOND, "how late idle replicas may learn that a write is visible", {
+    min: 0,
+    extremes: [0],
+  }),
+  keptBytes: bytes(256 << 10, "how much log is kept for replicas that lag", {
+    min: 0,
+    extremes: [1, 256, 1],
+    group: "log",
+  }),
+  mostKeptBytes: bytes(4 << 20, "the largest log; a replica that lags further must copy all data", {
+    min: 0,
+    extremes: [2_048, 2_048, 65_536],
+    group: "log",
+  }),
+  // The log is dropped in whole segments, so a short log needs small ones.
+  segmentBytes: bytes(64 << 10, "the size of a file of the log", { extremes: [128, 256, 256], group: "log" }),
+  frameBytes: bytes(64 << 10, "the most data in one message, unless one entry is larger", { extremes: [1] }),
+  chunkBytes: bytes(32 << 10, "the size of the pieces in which all data is copied", { max: 64 << 20, extremes: [256] }),
+  rewoundKeys: count(10_000, "the most diverged keys that are restored without a full copy", { min: 0, extremes: [1] }),
+  readPatience: duration(500 * MILLISECOND, "how long a read waits for its node to catch up", { min: 0 }),
+  clockError: count(125_000, "how slow a replica's clock may be when it measures the age of its data", {
+    unit: "ppm",
+    min: 0,
+    max: 999_999,
+  }),
 };
 
-export type WalStreamSettings = Readonly<
-  Omit<SettingValues<typeof STREAM_SETTINGS>, "sync" | "acknowledge"> & {
-    sync: SyncMode;
-    acknowledge: AcknowledgementPoint;
-  }
->;
+export type WalStreamSettings = Readonly<SettingValues<typeof STREAM_SETTINGS>>;
 
 /** The settings that a mode overrides. */
 export type ModeSettings = Partial<WalStreamSettings>;
+
+/** Declares the settings of a mode. If its writes wait for no replica, an operator need not choose how they wait. */
+export function declareStreamSettings(mode: ModeSettings): DeclaredSettings {
+  const unused = mode.sync === "async" ? (["acknowledge", "waitTimeout", "fallbackAfter"] as const) : [];
+  return withLevel(withDefaults(STREAM_SETTINGS, mode), "advanced", unused);
+}
 
 /**
  * Returns a mode's settings with the overrides of the configuration.
@@ -73,12 +82,5 @@ export type ModeSettings = Partial<WalStreamSettings>;
  * @throws SettingError
  */
 export function walStreamSettingsOf(config: ClusterConfig, mode: ModeSettings): WalStreamSettings {
-  const { sync, acknowledge, ...rest } = resolveSettings(config, { ...STREAM_SETTINGS, ...mode });
-  if (sync !== "async" && sync !== "semi" && sync !== "full") {
-    throw new SettingError("sync", sync, "async, semi or full");
-  }
-  if (acknowledge !== "received" && acknowledge !== "flushed" && acknowledge !== "applied") {
-    throw new SettingError("acknowledge", acknowledge, "received, flushed or applied");
-  }
-  return { ...rest, sync, acknowledge };
+  return resolveSettings(config, withDefaults(STREAM_SETTINGS, mode));
 }

@@ -8,6 +8,8 @@ import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { buildHazardTable } from "../../../report/hazard-table.ts";
 import { showRows } from "../../../report/shown-rows.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
+import { drawPlan } from "../../../runs/plans/draw-plan.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
 import { saying } from "../../support/saying.ts";
 import { diskDesignSource } from "../support/disk-design.ts";
 import { answer, bundled, faultline } from "../support/faultline.ts";
@@ -17,7 +19,11 @@ const design = join(folder, "c++", "log+sync.mjs");
 
 beforeAll(async () => {
   const source = diskDesignSource("true")
-    .replace("async serve(host) {", "settings: { syncs: true, lease: 5e9 }, async serve(host, { settings }) {")
+    .replace(
+      "async serve(host) {",
+      `settings: { syncs: true, lease: { usual: 5e9, unit: "duration", min: 1e9 }, delay: 1e9 },
+      async serve(host, { settings }) {`,
+    )
     .replace("isSynced === true", "settings?.syncs !== false");
   mkdirSync(join(folder, "c++"));
   writeFileSync(design, source);
@@ -40,13 +46,55 @@ test.each([
   "compare --system one-rack NAME",
   "why NAME write-p99",
   "list NAME",
-])("%s names a misspelt switch, and a duration without its unit", async (words) => {
+])("%s names a misspelt switch, a duration without its unit, and an impossible value", async (words) => {
   const misspelt = await answer(words.replace("NAME", "shared-disk+no-laeses"));
   expect(misspelt.code).toBe(254);
   expect(misspelt.err).toMatch(saying("error-variant-unknown", { name: "laeses" }));
   expect(misspelt.err).toContain("leases");
   const bare = await answer(words.replace("NAME", "shared-disk+lease=5"));
   expect(bare.err).toMatch(saying("error-variant-duration", { example: "lease=3s" }));
+  const impossible = await answer(words.replace("NAME", "raft+tick=0"));
+  expect(impossible.code).toBe(254);
+  expect(impossible.err).toMatch(saying("range-between", { least: "1ms", most: "10s" }));
+});
+
+test("a user's setting keeps its range, and one without a unit takes a duration", async () => {
+  expect((await answer(`list ${design}+lease=10ms`)).err).toMatch(saying("range-least", { least: "1s" }));
+  expect((await answer(`list ${design}+delay=10ms`)).code).toBe(0);
+});
+
+test("a plan file and a scenario with an impossible value are refused", async () => {
+  const drawn = drawPlan(scenarios.get("register"), "raft:read-index", 1);
+  const cluster = { ...drawn.cluster, settings: { heartbeatTicks: 50 } };
+  const [plan, scenario] = [join(folder, "plan.json"), join(folder, "scenario.mjs")];
+  writeFileSync(plan, JSON.stringify({ ...drawn, cluster }));
+  const steps = JSON.stringify({ cluster, clients: drawn.clients });
+  writeFileSync(scenario, `export default { name: "slow-heartbeats", plan: () => (${steps}) };`);
+  for (const words of [`replay ${plan}`, `run ${scenario} --design raft`]) {
+    const { code, err } = await answer(words);
+    expect(code).toBe(254);
+    expect(err).toMatch(saying("error-setting-above", { name: "electionTicks", otherValue: 50 }));
+  }
+});
+
+test.each([
+  ["raft.tick=0..20ms", saying("error-sweep-range", { least: "1ms", most: "10s" })],
+  ["raft.electionTicks=5..50", saying("error-setting-above", { name: "electionTicks" })],
+  ["wal-stream.leaseTerm=2s..30s", saying("error-setting-above", { otherValue: "10s" })],
+  ["wal-stream:semi:supervised.leaseTerm=20s..30s", "wal-stream.leaseTerm"],
+])("the sweep %s is refused", async (sweep, words) => {
+  const { code, err } = await answer(`compare --system one-rack --sweep ${sweep}`);
+  expect(code).toBe(254);
+  expect(err).toMatch(words);
+});
+
+test("list folds the advanced settings away, unless it is asked for them", async () => {
+  const [folded, whole] = [await answer("list raft"), await answer("list raft --settings")];
+  expect(folded.out).toContain("+diskPatience=1s");
+  expect(folded.out).not.toContain("+keptBytes");
+  expect(whole.out).toContain("+keptBytes=256KiB");
+  expect(whole.out).not.toContain("+founders");
+  expect((await answer("list --settings")).code).toBe(254);
 });
 
 test("list shows the switches and settings of a user's file", async () => {
@@ -55,7 +103,8 @@ test("list shows the switches and settings of a user's file", async () => {
   };
   expect(topologies[0].parameters).toEqual([
     { name: "syncs", type: "switch", usual: true },
-    { name: "lease", type: "duration", usual: 5e9 },
+    { name: "lease", type: "duration", usual: 5e9, unit: "duration", min: 1e9 },
+    { name: "delay", type: "number", usual: 1e9 },
   ]);
   expect((await answer(`list ${design}`)).out).toContain("+lease=5s");
 });

@@ -1,5 +1,4 @@
 import { describe, expect, test } from "vitest";
-import { knownSettings } from "../../../evaluation/choice/design-settings.ts";
 import { readSystem, readWith } from "../../../evaluation/choice/read-system.ts";
 import { REQUEST_COST, SYSTEM_FIELDS, valueOfField, valueText } from "../../../evaluation/choice/system-fields.ts";
 import { consistencyOf, DEFAULT_SYSTEM } from "../../../evaluation/system.ts";
@@ -115,13 +114,6 @@ const literal = (text: string): string | number => (Number.isNaN(Number(text)) ?
 
 const nested = (path: string, value: unknown): unknown =>
   path.split(".").reduceRight((inner, name) => ({ [name]: inner }), value);
-
-test("the settings of designs are known by name", () => {
-  expect(knownSettings("raft")).toContain("electionTicks");
-  expect(knownSettings("wal-stream")).toContain("leaseTerm");
-  expect(knownSettings("raft")).not.toContain("reads");
-  expect(knownSettings("draft")).toEqual([]);
-});
 
 describe("values as people type them", () => {
   test.each([

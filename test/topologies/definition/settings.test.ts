@@ -18,11 +18,31 @@ test("a missing setting has its default value, and settings of other modes are i
 });
 
 test.each([
-  ["a value of another type", { lease: "5" }, "setting 'lease' is \"5\"; it must be a whole number, not negative"],
-  ["a fractional number", { lease: 0.5 }, "setting 'lease' is 0.5; it must be a whole number, not negative"],
-  ["a negative number", { lease: -1 }, "setting 'lease' is -1; it must be a whole number, not negative"],
+  ["a value of another type", { lease: "5" }, "setting 'lease' is \"5\"; it must be a whole number from 0 on"],
+  ["a fractional number", { lease: 0.5 }, "setting 'lease' is 0.5; it must be a whole number from 0 on"],
+  ["a negative number", { lease: -1 }, "setting 'lease' is -1; it must be a whole number from 0 on"],
   ["a number for a boolean", { eager: 1 }, "setting 'eager' is 1; it must be a boolean"],
 ])("%s is refused with the setting's name and the valid values", (_what, settings, message) => {
   expect(() => resolveSettings(config(settings), DEFAULTS)).toThrow(SettingError);
   expect(() => resolveSettings(config(settings), DEFAULTS)).toThrow(message);
 });
+
+const TIMERS = {
+  election: { usual: 20, max: 100, above: { setting: "heartbeat", factor: 3 } },
+  heartbeat: { usual: 5, min: 1 },
+  point: { usual: "flushed", choices: ["received", "flushed"] },
+};
+
+test.each([{ election: 101 }, { heartbeat: 0 }, { election: 14 }, { heartbeat: 7 }, { point: "applied" }])(
+  "%j contradicts the declaration",
+  (settings) => {
+    expect(() => resolveSettings(config(settings), TIMERS)).toThrow(SettingError);
+  },
+);
+
+test.each([{ election: 100 }, { heartbeat: 1 }, { election: 15 }, { election: 21, heartbeat: 7 }])(
+  "%j is just allowed",
+  (settings) => {
+    expect(resolveSettings(config(settings), TIMERS)).toMatchObject(settings);
+  },
+);

@@ -120,7 +120,7 @@ const DEFAULTS: Omit<CoreSettings, "id" | "incarnation"> = {
 };
 
 /** A follower must miss three heartbeats before it campaigns, so that two lost ones do not cause an election. */
-const HEARTBEATS_PER_ELECTION = 3;
+export const HEARTBEATS_PER_ELECTION = 3;
 
 /** @throws RaftUsageError if a setting is out of range */
 export function coreSettings(options: CoreOptions): CoreSettings {

@@ -1,7 +1,7 @@
 import type { Host } from "../../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../../host/time.ts";
 import { nodeNames } from "../../replication/local-disks.ts";
-import { timeoutFor } from "../../definition/settings.ts";
+import { timeoutFor } from "../../definition/cluster-settings.ts";
 import type { ClusterConfig } from "../../definition/topology.ts";
 import type { Origin } from "../command.ts";
 import { ClientSession } from "../client/client-session.ts";

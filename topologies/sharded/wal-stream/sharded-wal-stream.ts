@@ -6,9 +6,10 @@
 import type { Host } from "../../../host/host.ts";
 import { SECOND } from "../../../host/time.ts";
 import { isIdempotentInRaft, isIdempotentInStreaming } from "../../serving/idempotent-requests.ts";
-import { MEMBER_SETTINGS } from "../../definition/members.ts";
+import { withLevel } from "../../definition/declare.ts";
+import { MEMBER_SETTINGS, withoutMemberSettings } from "../../definition/members.ts";
+import { LAYOUT_SETTINGS } from "../settings.ts";
 import { protocolOf } from "../../definition/protocol.ts";
-import { STREAM_SETTINGS } from "../../wal-stream/settings.ts";
 import { holding } from "../../definition/roles.ts";
 import { ScopedHost } from "../../serving/scoped-host.ts";
 import { nameStreamMessage } from "../../wal-stream/message-names.ts";
@@ -18,11 +19,11 @@ import { supervisedComplexity, walStreamSupervised } from "../../wal-stream/supe
 import type { ClusterConfig, Complexity, ReplicaReport, Topology } from "../../definition/topology.ts";
 import { StreamCaller } from "../../wal-stream/control-protocol.ts";
 import { streamLeftovers } from "../../wal-stream/checks/leftovers.ts";
-import { shardedSettingsOf } from "../settings.ts";
+import { resolveSettings } from "../../definition/settings.ts";
 import { ShardedStreamClient } from "./client.ts";
-import { ShardedStreamNode, SYNC } from "./node.ts";
+import { ShardedStreamNode } from "./node.ts";
 import { STREAM_STEPS, streamActions } from "./operator.ts";
-import { Shards, type StreamGroup } from "./shards.ts";
+import { SHARD_SETTINGS, Shards, type StreamGroup } from "./shards.ts";
 
 /**
  * A sharded cluster whose groups use WAL streaming: the document's shards with a primary and replicas each.
@@ -39,12 +40,9 @@ const SURVEY_TIMEOUT = 5 * SECOND;
 /** Longer than for a single group: while one group makes progress, another may still wait for a lease to expire. */
 const CONVERGENCE = 90 * SECOND;
 
-/** The settings of the sharded cluster that apply here. */
-const SETTINGS = ["shards", "copies", "placement", "boundaries", "virtualNodes"] as const;
-
 function complexity(): Complexity {
   const group = supervisedComplexity();
-  return { ...group, settings: group.settings + SETTINGS.length, steps: STREAM_STEPS.length };
+  return { ...group, settings: group.settings + Object.keys(LAYOUT_SETTINGS).length, steps: STREAM_STEPS.length };
 }
 
 async function survey(host: Host, config: ClusterConfig): Promise<readonly ReplicaReport[]> {
@@ -78,10 +76,15 @@ export const shardedWalStream: Topology = {
   promises: walStreamSupervised.promises.map((promise) =>
     promise.property === "converges" ? { ...promise, within: CONVERGENCE } : promise,
   ),
-  settings: { ...STREAM_SETTINGS, sync: SYNC, leaders: MEMBER_SETTINGS.leaders },
+  settings: {
+    // The failover of a group assumes that writes wait for one replica.
+    ...withLevel(withoutMemberSettings(walStreamSupervised.settings), "internal", ["sync"]),
+    ...SHARD_SETTINGS,
+    leaders: MEMBER_SETTINGS.leaders,
+  },
   protocol: (config) => ({
     ...protocolOf(walStreamSupervised, config),
-    sharding: shardedSettingsOf(config, { reads: "read-index" }).placement === "ranges" ? "ranges" : "hash",
+    sharding: resolveSettings(config, LAYOUT_SETTINGS).placement === "ranges" ? "ranges" : "hash",
   }),
   roles: [
     { role: "primary", holders: (nodes) => holding(nodes, "primary"), whenVacant: "nobody" },

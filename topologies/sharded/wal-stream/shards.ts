@@ -2,13 +2,21 @@ import { keysOf, type ClientOperation } from "../../operations/operation.ts";
 import type { ClientReply } from "../../serving/protocol.ts";
 import { failed } from "../../operations/refusal.ts";
 import type { Scope } from "../../serving/scoped-host.ts";
-import { SettingError } from "../../definition/settings.ts";
+import { RAFT_SETTINGS } from "../../raft/group/settings.ts";
+import { resolveSettings } from "../../definition/settings.ts";
 import { orderByPreference } from "../../wal-stream/members.ts";
 import { COORDINATOR, foundersOf, groupsOf } from "../layout.ts";
 import { initialRoutes, type Placement, placementOf } from "../placement.ts";
 import type { RouteTable } from "../route-table.ts";
-import { shardedSettingsOf } from "../settings.ts";
+import { LAYOUT_SETTINGS } from "../settings.ts";
 import type { ClusterConfig } from "../../definition/topology.ts";
+
+export const SHARD_SETTINGS = {
+  ...LAYOUT_SETTINGS,
+  // Every write waits for a replica.
+  copies: { ...LAYOUT_SETTINGS.copies, min: 2 },
+  founders: RAFT_SETTINGS.founders,
+};
 
 /** A primary and its replicas, which store one shard. */
 export interface StreamGroup {
@@ -29,16 +37,15 @@ export class Shards {
 
   /** @throws SettingError */
   constructor(config: ClusterConfig) {
-    const settings = shardedSettingsOf(config, { reads: "read-index" });
-    const { copies, placement, shards } = settings;
-    if (copies < 2) throw new SettingError("copies", copies, "at least 2, because every write waits for a replica");
+    const settings = resolveSettings(config, SHARD_SETTINGS);
+    const { copies, founders, placement, shards } = settings;
     this.placement = placementOf(placement, shards);
     this.routes = initialRoutes(settings);
     this.groups = groupsOf(settings)
       .filter((number) => number !== COORDINATOR)
       .map((number) => ({
         number,
-        hosts: orderByPreference(config, foundersOf(config, settings, number)),
+        hosts: orderByPreference(config, foundersOf(config, { copies, coordinators: 0, raft: { founders } }, number)),
         scope: { directory: `group-${number}`, number: number - 1, label: { group: number } },
       }));
     this.coordinator = { directory: "coordinator", number: shards, label: { group: COORDINATOR } };

@@ -1,23 +1,28 @@
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
 import type { ModeSettings } from "../../raft/group/settings.ts";
-import { resolveSettings } from "../../definition/settings.ts";
+import { duration } from "../../definition/declare.ts";
+import { resolveSettings, type SettingValues } from "../../definition/settings.ts";
 import type { ClusterConfig } from "../../definition/topology.ts";
 
-/** The default settings, in nanoseconds. They are Patroni's `ttl`, `loop_wait` and `retry_timeout`. */
-const DEFAULTS = {
-  /** How long the lease remains valid without a renewal. */
-  leaseTerm: 30 * SECOND,
-  /** The time between two renewals of the lease. */
-  leaseInterval: 10 * SECOND,
-  /** How long a node tries to reach the lease store. */
-  leasePatience: 10 * SECOND,
+/** These are Patroni's `ttl`, `loop_wait` and `retry_timeout`, with its defaults. */
+export const SUPERVISOR_SETTINGS = {
+  leaseTerm: duration(30 * SECOND, "how long the primary may be silent before another node takes over", {
+    min: 20 * MILLISECOND,
+    above: { setting: "leaseInterval" },
+    level: "operator",
+  }),
+  leaseInterval: duration(10 * SECOND, "the time between two renewals of the lease", {
+    min: 10 * MILLISECOND,
+    level: "operator",
+  }),
+  leasePatience: duration(10 * SECOND, "how long a node tries to reach the lease store", { level: "operator" }),
 };
 
-export type SupervisorSettings = Readonly<typeof DEFAULTS>;
+export type SupervisorSettings = Readonly<SettingValues<typeof SUPERVISOR_SETTINGS>>;
 
 /** @throws SettingError */
 export function supervisorSettingsOf(config: ClusterConfig): SupervisorSettings {
-  return resolveSettings(config, DEFAULTS);
+  return resolveSettings(config, SUPERVISOR_SETTINGS);
 }
 
 /**

@@ -14,7 +14,7 @@ import { failoversHaveLease, leaseEndsPrimary, leaseIsRenewed, primaryLease } fr
 import { isWitnessedPair } from "../members.ts";
 import { SupervisedNode } from "./node.ts";
 import type { SupervisorParts } from "./parts.ts";
-import { supervisorSettingsOf } from "./settings.ts";
+import { SUPERVISOR_SETTINGS, supervisorSettingsOf } from "./settings.ts";
 import { WitnessNode } from "./witness.ts";
 
 /**
@@ -30,13 +30,13 @@ function withinReach(promise: ModePromise): ModePromise {
   return promise.property === "progress" ? { property: "progress", within: PROGRESS } : promise;
 }
 
-/** Counts the supervisor's three settings and everything in its Raft group. */
+/** Counts the supervisor's settings and everything in its Raft group. */
 export function supervisedComplexity(): Complexity {
   const [own, store] = [complexityOf(false), complexityOfRaft(false)];
   return {
     messages: own.messages + store.messages,
     states: own.states + store.states,
-    settings: own.settings + store.settings + 3,
+    settings: own.settings + store.settings + Object.keys(SUPERVISOR_SETTINGS).length,
     steps: own.steps,
   };
 }
@@ -70,7 +70,7 @@ function withSupervisor({ id, summary, sync, promises }: SupervisedMode, parts?:
   });
   return {
     ...design,
-    settings: { ...design.settings, ...MEMBER_SETTINGS },
+    settings: { ...SUPERVISOR_SETTINGS, ...design.settings, ...MEMBER_SETTINGS },
     protocol: (config) => {
       const manual = protocolOf(design, config);
       const runsAlone = manual.runsAlone || isWitnessedPair(config, walStreamSettingsOf(config, settings).sync);
