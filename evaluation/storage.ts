@@ -4,7 +4,6 @@ import { SECOND, type Duration } from "../host/time.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { Protocol } from "../topologies/definition/protocol.ts";
 import type { ClusterSettings, Topology } from "../topologies/definition/topology.ts";
-import { usesObjectStore } from "../topologies/definition/uses-object-store.ts";
 import type { SeedValues } from "./experiment.ts";
 import type { Reduction } from "./hardware.ts";
 import { describeObjectStore } from "./object-store.ts";
@@ -68,7 +67,7 @@ export type RaisedTimeout = readonly [setting: string, wanted: number, usual: nu
 
 /** Returns undefined if a design uses only disks. */
 export function storageServiceOf(topology: Topology, system: System): StorageService | undefined {
-  return usesObjectStore(topology) ? describeObjectStore(topology, system) : undefined;
+  return topology.services?.includes("object-store") === true ? describeObjectStore(topology, system) : undefined;
 }
 
 /**

@@ -187,6 +187,7 @@ const DESIGN_FIELDS: Readonly<Record<keyof Design, 0>> = {
   leftovers: 0,
   idlePackets: 0,
   nameMessage: 0,
+  decodeMessage: 0,
   showObjects: 0,
   isIdempotent: 0,
 };
@@ -396,6 +397,7 @@ const topologySchema = v.partial(
       startNode: method,
       connect: method,
       nameMessage: method,
+      decodeMessage: method,
       isIdempotent: method,
     },
     required("topology-object"),

@@ -10,7 +10,7 @@ type SavedDisks = ReadonlyMap<string, SavedFiles>;
 /** What a cluster has stored before its load begins; see `PreparedDatabases`. */
 export interface PreparedDatabase {
   readonly files: SavedDisks;
-  /** The content of the object store. Its times count back from the end of the preparation. */
+  /** The content of a service that stores data. Its times count back from the end of the preparation. */
   readonly objects: ReadonlyMap<string, ServiceItem>;
 }
 

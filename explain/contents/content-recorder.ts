@@ -20,6 +20,8 @@ import { readMessage } from "./formats/messages.ts";
 import { fitBody, selectBodies } from "./limits.ts";
 import { StatementJournal } from "./statement-journal.ts";
 import { StoredContents } from "./stored-contents.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 
 /** A content during the run. Its body is JSON, which takes much less memory than objects do. */
 type ContentDraft = { readonly json?: string } & {
@@ -42,6 +44,7 @@ export class ContentRecorder implements DataObserver {
   private readonly stored = new StoredContents();
   private readonly snapshots = new SnapshotReader();
   private readonly places: CallPlaces | undefined;
+  private readonly design: Topology;
   private readonly isCompiled: boolean;
   private readonly secrets: Secrets | undefined;
   /** The messages by their packets or, for a shared disk, by their requests. */
@@ -52,9 +55,9 @@ export class ContentRecorder implements DataObserver {
   private nextMessage: DraftedMessage | undefined;
   private latest: TraceRecord | undefined;
 
-  /** @param isCompiled whether the nodes run a WASI program */
-  constructor(isCompiled: boolean, locateCall: CallLocator | undefined, secrets?: Secrets) {
-    this.isCompiled = isCompiled;
+  constructor(design: Topology, locateCall: CallLocator | undefined, secrets?: Secrets) {
+    this.design = design;
+    this.isCompiled = realProgramOf(design) !== undefined;
     this.secrets = secrets;
     this.files = new FileJournal(secrets);
     this.places = locateCall && new CallPlaces(locateCall);
@@ -97,7 +100,7 @@ export class ContentRecorder implements DataObserver {
   noteMessage(packet: object, sent: ObservedMessage): void {
     const message = { ...sent, bytes: this.mask(sent.bytes) };
     const { from, to } = message;
-    const decoded = this.snapshots.read(message, readMessage(message));
+    const decoded = this.snapshots.read(message, readMessage(message, this.design));
     // A WASI program puts what it says into an envelope, and links a reply to its request by numbers.
     const body = this.isCompiled ? fieldsOf(decoded)["body"] : undefined;
     const { msg_id: id, in_reply_to: answeredId } = fieldsOf(body);

@@ -48,7 +48,7 @@ export class RunRecorder extends InsidesRecorder {
     const isCompiled = realProgramOf(topology) !== undefined;
     this.fields = new FieldHistory(isCompiled ? undefined : "roles");
     this.secrets = guardOf(topology)?.secrets;
-    this.observer = new ContentRecorder(isCompiled, isCompiled ? undefined : locateCall, this.secrets);
+    this.observer = new ContentRecorder(topology, isCompiled ? undefined : locateCall, this.secrets);
   }
 
   override record(record: TraceRecord): void {

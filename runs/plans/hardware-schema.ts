@@ -9,8 +9,8 @@ const diskName = v.picklist(["nvme", "ssd", "network", "network-fast"]);
 const networkName = v.picklist(["rack", "region", "cross-region"]);
 
 /** Larger latencies would leave no time for anything else in a run. */
-const latency = v.pipe(natural, v.maxValue(10 * SECOND));
-const rate = v.pipe(natural, v.minValue(1));
+export const latency = v.pipe(natural, v.maxValue(10 * SECOND));
+export const rate = v.pipe(natural, v.minValue(1));
 
 /** Accepts a profile's name or custom numbers. Unlike a union, choosing by type lets an error name the wrong field. */
 function nameOrNumbers(profile: v.GenericSchema, numbers: v.GenericSchema): v.GenericSchema {
@@ -52,16 +52,6 @@ export const clientNetworkSchema = nameOrNumbers(
   v.picklist(["primary-rack", "rack", "region", "cross-region"]),
   networkNumbers,
 ) as v.GenericSchema<FullLoad["network"]>;
-
-/** The schema of the service "object-store". */
-export const objectStoreSchema = v.strictObject({
-  read: v.exactOptional(latency),
-  write: v.exactOptional(latency),
-  readP99: v.exactOptional(latency),
-  writeP99: v.exactOptional(latency),
-  bandwidth: v.exactOptional(rate),
-  errorsPerMillion: v.exactOptional(v.pipe(natural, v.maxValue(1_000_000))),
-});
 
 const perMille = v.exactOptional(v.pipe(natural, v.minValue(1), v.maxValue(1_000_000)));
 

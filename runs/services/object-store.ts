@@ -1,11 +1,14 @@
 /** What distinguishes the service "object-store" from a map in memory: latency, transient errors and billed requests. */
 
+import * as v from "valibot";
 import type { Host } from "../../host/host.ts";
 import { MILLISECOND, SECOND, type Duration } from "../../host/time.ts";
 import { drawLatency } from "../../sim/fs/disk-profile.ts";
 import type { ObjectStoreNumbers } from "../../topologies/definition/placement.ts";
 import { withTail } from "../plans/hardware.ts";
 import type { AnswerRequest, PriceClass } from "./service.ts";
+import { latency, rate } from "../plans/hardware-schema.ts";
+import { perMillion } from "../plans/basic-schemas.ts";
 
 /**
  * Amazon S3 Standard, from a machine in its region; docs/designs.md has the sources. The latencies were
@@ -72,6 +75,16 @@ function latenciesOf(numbers: ObjectStoreNumbers, kind: "read" | "write"): reado
     p99,
   );
 }
+
+/** What a plan may say about the service. */
+export const objectStoreSchema = v.strictObject({
+  read: v.exactOptional(latency),
+  write: v.exactOptional(latency),
+  readP99: v.exactOptional(latency),
+  writeP99: v.exactOptional(latency),
+  bandwidth: v.exactOptional(rate),
+  errorsPerMillion: v.exactOptional(perMillion),
+});
 
 /** Returns the 99th percentile that is below its median, if there is one. */
 export function impossibleObjectTail(numbers: ObjectStoreNumbers = {}): "readP99" | "writeP99" | undefined {

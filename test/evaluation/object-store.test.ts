@@ -12,7 +12,6 @@ import { MAIN_DESIGNS, STANDARD_SYSTEMS, type StandardSystem } from "../../evalu
 import { DEFAULT_SYSTEM } from "../../evaluation/system.ts";
 import { MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import { alternativeTexts } from "../../report/choice/verdicts.ts";
-import { usesObjectStore } from "../../topologies/definition/uses-object-store.ts";
 import { pattern, saying } from "../support/saying.ts";
 import { measured, named } from "./support/measured.ts";
 
@@ -71,7 +70,7 @@ describe("the object store of a system file", () => {
   });
 
   test("is remembered in the outline of a user's design", () => {
-    expect(usesObjectStore(outlinedDesign(outlineOf(WRITER, DEFAULT_SYSTEM)))).toBe(true);
+    expect(outlinedDesign(outlineOf(WRITER, DEFAULT_SYSTEM)).services).toEqual(["object-store"]);
   });
 });
 
@@ -84,7 +83,9 @@ describe("older measurements", () => {
   });
 
   test("of a user's system are still shown, although they lack the designs on an object store", () => {
-    const older = MAIN_DESIGNS.filter((design) => !usesObjectStore(design)).map(({ id }) => [id, {}] as const);
+    const older = MAIN_DESIGNS.filter(({ services = [] }) => !services.includes("object-store")).map(
+      ({ id }) => [id, {}] as const,
+    );
     const own = measured(Object.fromEntries(older), readSystem({ load: { rate: 77 } }).system, 1);
     expect(withShipped(own)).toBe(own);
   });

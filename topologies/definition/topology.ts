@@ -320,8 +320,14 @@ export interface Topology {
   nameMessage?(message: SentMessage): MessageName | undefined;
 
   /**
-   * Tells the recorder of a run what the service "object-store" holds, for stories and pictures. Called when the service
-   * starts, and only in a recorded run. The returned function is called after each put.
+   * Decodes a message in a format of the design's own, so that timelines show its fields. If this is missing, returns
+   * undefined or throws, MessagePack and JSON are decoded, and other messages are shown as bytes.
+   */
+  decodeMessage?(bytes: Uint8Array, port: number): unknown;
+
+  /**
+   * Tells the recorder of a run what a service that stores data holds, for stories and pictures. Called when the
+   * service starts, and only in a recorded run. The returned function is called after each put.
    *
    * @param read returns the value of a key, or undefined
    */

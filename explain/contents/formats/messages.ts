@@ -11,12 +11,18 @@ import { decodeMessage } from "../../../topologies/wal-stream/stream-protocol.ts
 import { attempt } from "./attempt.ts";
 import { readBytes } from "./embedded.ts";
 import { readChange, readChanges, readLogEntry, readRaftEntry } from "./entries.ts";
+import type { Topology } from "../../../topologies/definition/topology.ts";
 
 /**
  * Decodes a message, or returns its bytes. The frames of Raft and of WAL streaming have magic numbers and checksums, so
  * they are recognised in every design that uses them.
  */
-export function readMessage({ port, bytes, request }: ObservedMessage): unknown {
+export function readMessage(
+  { port, bytes, request }: ObservedMessage,
+  design: Pick<Topology, "decodeMessage"> = {},
+): unknown {
+  const own = readOwnFormat(design, bytes, port);
+  if (own !== undefined) return own;
   const value = decodedValue(bytes);
   if (value === undefined) {
     const changes = port === WAL_PORT ? readChanges(bytes) : undefined;
@@ -26,6 +32,15 @@ export function readMessage({ port, bytes, request }: ObservedMessage): unknown 
   const fields = fieldsOf(value);
   const isCall = request === undefined && BLOCK_PORTS.includes(port) && typeof fields["type"] === "string";
   return isCall ? (fields["request"] ?? null) : value;
+}
+
+/** A decoder also gets the messages of clients and damaged ones. Its error must not make a replay differ from its run. */
+function readOwnFormat(design: Pick<Topology, "decodeMessage">, bytes: Uint8Array, port: number): unknown {
+  try {
+    return design.decodeMessage?.(bytes.slice(), port);
+  } catch {
+    return undefined;
+  }
 }
 
 function readWebSocketFrame(bytes: Uint8Array): unknown {

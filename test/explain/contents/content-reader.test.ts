@@ -105,3 +105,14 @@ test.each([
   const message = readMessage({ from: "a", to: "b", port: 1883, bytes, request: undefined });
   expect(read(message, true).body).toMatchObject({ $bytes: packet.length });
 });
+
+test("a design decodes its own format, and a message that it cannot decode is shown as usual", () => {
+  const decodeMessage = (bytes: Uint8Array) => {
+    if (bytes[0] !== 0xc1) throw new Error("not a vote");
+    return { vote: bytes[1] };
+  };
+  const read = (bytes: Uint8Array) =>
+    readMessage({ from: "a", to: "b", port: 1, bytes, request: undefined }, { decodeMessage });
+  expect(read(Uint8Array.of(0xc1, 7))).toEqual({ vote: 7 });
+  expect(read(encodeUtf8('{"op":"get"}'))).toEqual({ op: "get" });
+});
