@@ -18,13 +18,11 @@ import {
 const FOR_CLAIMS = ["shared-disk:as-written", "wal-stream:full"];
 /** The document's sketches that only the table of hazards shows. No claim or choice needs them with other costs. */
 const FOR_TABLE = ["raft:local-reads", "sharded:as-written"];
+const STREAMING = ["wal-stream:async", "wal-stream:semi", "wal-stream:semi:supervised", "wal-stream:async:supervised"];
 /** The main designs whose number of machines follows the system's. The others are taken from "three-zones". */
 const ON_ALL_MACHINES = [
   "shared-disk:careful",
-  "wal-stream:async",
-  "wal-stream:semi",
-  "wal-stream:semi:supervised",
-  "wal-stream:async:supervised",
+  ...STREAMING,
   "raft:read-index",
   "raft:stale-reads",
   "raft:lease",
@@ -35,7 +33,7 @@ const MANY_READS = { reads: 0.95 };
 /** Designs that differ in how they answer reads. */
 const FOR_MANY_READS = ["wal-stream:async", "raft:read-index", "raft:stale-reads"];
 /** The designs whose replicas answer reads without the primary, so that each further replica can carry more reads. */
-const FOR_MANY_COPIES = ON_ALL_MACHINES.filter((id) => id.startsWith("wal-stream:") || id === "raft:stale-reads");
+const FOR_MANY_COPIES = [...STREAMING, "raft:stale-reads"];
 /** The experiments with more copies, by the percentage of reads. Half of the operations are reads in all other experiments. */
 const WITH_MORE_COPIES = {
   0: "rate",
