@@ -14,7 +14,8 @@ import type { NodeStatus } from "../../../topologies/wal-stream/control-protocol
 import { WalStreamNode } from "../../../topologies/wal-stream/node.ts";
 import { defaultWalStreamParts, type WalStreamParts } from "../../../topologies/wal-stream/parts.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
-import { planOf, withOwnTimeout } from "../../explain/story/told.ts";
+import { planOf } from "../../explain/story/told.ts";
+import { readSavedPlan } from "../../support/saved-plan.ts";
 
 const { Quorum, Replicator } = defaultRaftParts.core;
 const { Acknowledgements, LogAppender } = defaultWalStreamParts;
@@ -128,11 +129,7 @@ test.each<[string, Topology, string, string]>([
 
 test("a leader that renews its lease alone is noticed although nobody reads", async () => {
   const wrong = plantedInRaft("wrong", { mode: "lease", core: { Replicator: ConfirmsItself } });
-  const plan = withOwnTimeout(planOf("failover", "raft:lease", 1));
-  const clients = plan.clients.map((client) => ({
-    ...client,
-    steps: client.steps.filter(({ operation }) => operation.op === "write"),
-  }));
-  const { findings } = await runPlanOn(wrong, { ...plan, clients }, { drain: new NodeDrain(), untilBroken: true });
+  const plan = readSavedPlan("lease-without-reads");
+  const { findings } = await runPlanOn(wrong, plan, { drain: new NodeDrain(), untilBroken: true });
   expect(findings.map(({ message }) => message.id)).toContain("invariant-round-unanswered");
 });
