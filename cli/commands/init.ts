@@ -50,6 +50,8 @@ for (const name of PROGRAM_TEMPLATES.keys()) DESIGNS.set(name, `${name}/design.m
 
 const DESIGN_PURPOSES = { server: "init-program-design", application: "init-application-design" } as const;
 
+const UNTYPED = "// @ts-nocheck: remove this line once you have given the replies of your application their types.\n";
+
 interface NewFile {
   readonly path: string;
   readonly content: string;
@@ -156,6 +158,7 @@ function filesFor(
   const adapter = nameOwnProgram(template(source), project, program);
   // Each program of Valkey has the name of Redis's program, with another beginning.
   const typed = server === "valkey-server" ? adapter.replaceAll("redis-", "valkey-") : adapter;
+  const isUntyped = extension === "ts" && program?.subject === "application";
   const designPurpose = program === undefined ? "init-design" : DESIGN_PURPOSES[program.subject ?? "server"];
   const workflow = fillWorkflow(addChecks(template("workflow.yml"), language), project);
   return [
@@ -164,7 +167,7 @@ function filesFor(
       content: template(from + name),
       purpose,
     })),
-    module("design", `// design.${extension}\n${typed}`, designPurpose),
+    module("design", `// design.${extension}\n${isUntyped ? UNTYPED : ""}${typed}`, designPurpose),
     ...(program?.subject === undefined
       ? [
           module("scenario", template("scenario.ts"), "init-scenario"),
