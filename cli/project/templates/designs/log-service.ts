@@ -5,7 +5,7 @@ import { Condition, connectCoordinator, createCaller, defineDesign, every, faile
 import { groupNames, MILLISECOND, Mutex, notPrimary, oneEntryPerIndex, oneLeaderPerEpoch } from "faultline/topologies";
 import { openDatabase, openLog, openValues, resolveSettings, SECOND, serveCalls } from "faultline/topologies";
 import { COMMON_FAULTS, tolerates, uncertain, waitUntil, WriteBatch } from "faultline/topologies";
-import type { ClusterConfig, Host, OperationHandler, ReportState } from "faultline/topologies";
+import type { ClusterConfig, DeclaredSettings, Host, OperationHandler, ReportState } from "faultline/topologies";
 
 type Entry = { epoch: number; key?: string; value?: string | null };
 type Append = { epoch: number; start: number; epochAtStart: number; entries: Entry[]; commit: number };
@@ -18,9 +18,22 @@ const QUORUM = 2;
 const IDLE = 500 * MILLISECOND;
 
 const SETTINGS = {
-  session: SECOND,
-  entriesPerCall: { usual: 256, extremes: [1, 2] },
-};
+  session: {
+    usual: SECOND,
+    unit: "duration",
+    min: 100 * MILLISECOND,
+    max: 10 * SECOND,
+    level: "operator",
+    meaning: "how long the writer may be silent before another node takes over",
+  },
+  entriesPerCall: {
+    usual: 256,
+    extremes: [1, 2],
+    unit: "count",
+    min: 1,
+    meaning: "the most entries that one call ships to a log server or a reader",
+  },
+} satisfies DeclaredSettings;
 
 export default defineDesign({
   promises: [
@@ -130,6 +143,7 @@ async function startLogServer(host: Host, config: ClusterConfig) {
       });
     }
   }
+  // The nodes take the types of their calls from this result.
   return handlers;
 }
 
