@@ -145,7 +145,8 @@ function describeWanted({ setting, other }: SettingProblem): string {
   const { usual, min = 0, max, above, choices, format } = setting;
   if (above !== undefined && other !== undefined)
     return `${above.factor === undefined ? "more than" : `at least ${above.factor} times`} ${above.setting} (${other})`;
-  if (typeof usual === "number") return `a whole number from ${min}${max === undefined ? " on" : ` to ${max}`}`;
+  if (typeof usual === "number")
+    return `${max === undefined ? `at least ${min}` : `from ${min} to ${max}`}, and a whole number`;
   return choices?.join(" or ") ?? `a ${typeof usual}${format === undefined ? "" : ` like "${format.example}"`}`;
 }
 

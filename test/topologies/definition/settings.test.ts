@@ -18,9 +18,9 @@ test("a missing setting has its default value, and settings of other modes are i
 });
 
 test.each([
-  ["a value of another type", { lease: "5" }, "setting 'lease' is \"5\"; it must be a whole number from 0 on"],
-  ["a fractional number", { lease: 0.5 }, "setting 'lease' is 0.5; it must be a whole number from 0 on"],
-  ["a negative number", { lease: -1 }, "setting 'lease' is -1; it must be a whole number from 0 on"],
+  ["a value of another type", { lease: "5" }, "setting 'lease' is \"5\"; it must be at least 0, and a whole number"],
+  ["a fractional number", { lease: 0.5 }, "setting 'lease' is 0.5; it must be at least 0, and a whole number"],
+  ["a negative number", { lease: -1 }, "setting 'lease' is -1; it must be at least 0, and a whole number"],
   ["a number for a boolean", { eager: 1 }, "setting 'eager' is 1; it must be a boolean"],
 ])("%s is refused with the setting's name and the valid values", (_what, settings, message) => {
   expect(() => resolveSettings(config(settings), DEFAULTS)).toThrow(SettingError);
