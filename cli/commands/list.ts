@@ -26,6 +26,7 @@ import { loadTopology } from "../../loading/load-topology.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { withoutChanges } from "../../topologies/definition/variant-name.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
+import { CAREFUL_DESIGNS, familyOf } from "../../topologies/families.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
 const SCHEMA = "faultline-list/1";
@@ -190,14 +191,14 @@ function printOverview(out: Terminal, all: Listed): void {
   );
   const general = all.scenarios.filter(({ name }) => {
     const modes = everyChange.filter(({ scenario }) => scenario.name === name);
-    return new Set(modes.map(({ topology }) => topology.split(":")[0])).size >= MIN_DESIGNS;
+    return new Set(modes.map(({ topology }) => familyOf(topology))).size >= MIN_DESIGNS;
   });
   // Suite "ci" runs variants of the hazards, but a reader looks for the scenarios behind the table of `start`.
   const columns = HAZARDS.map(({ letter, column: { name, summary } }): Row => [
     name,
     out.say("list-column", { letter, summary: scenarioSummary(name, summary, out.language) }),
   ]);
-  const special = all.topologies.filter(({ name }) => /^upgrade:|:as-written$/.test(name));
+  const special = all.topologies.filter(({ name }) => !CAREFUL_DESIGNS.some(({ id }) => id === name));
   printSections(out, [
     ["list-suites", all.suites.map(brief)],
     ["list-general-scenarios", [...general.map(brief), ...columns]],

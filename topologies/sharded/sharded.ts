@@ -121,7 +121,7 @@ export function sharded(definition: Mode): SwitchedTopology {
         sharded({
           ...definition,
           id: name,
-          summary: `many Raft groups share the data out: ${name.slice("sharded:".length)}`,
+          summary: `many Raft groups share the data out: ${name}`,
           switches: { ...switches, ...changed },
         }),
     },

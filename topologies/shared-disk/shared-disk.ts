@@ -43,7 +43,6 @@ import { promoteAction, watchOverPrimary } from "./promotion.ts";
 import { MODE_SWITCHES, type SwitchedTopology } from "../definition/switches.ts";
 import { declareDiskSettings, DISK_SETTINGS } from "./settings.ts";
 import { AS_WRITTEN, declareSwitches, formatSwitches, type Switches } from "./switches.ts";
-import { modeOf } from "../definition/family.ts";
 import { UNREPLICATED } from "../definition/protocol.ts";
 
 const DESIGN = "shared-disk";
@@ -119,14 +118,14 @@ const POSIX_FAULTS: FaultModel = tolerates(...COMMON_AND_FOREIGN.filter((kind) =
  * Creates a topology with a primary and read-only replicas on one disk, with any combination of mitigations.
  *
  * @param id defaults to the design, the nearest base and the switches that differ from it
+ * @param careful whether it is judged by the promises of the careful mode, which shows what happens when a switch is off
  */
 export function sharedDisk(
   switches: Switches,
   id = `${DESIGN}:${formatSwitches(switches)}`,
   parts = defaultSharedDiskParts,
+  careful = switches !== AS_WRITTEN,
 ): SwitchedTopology {
-  // Modes derived from the careful one are judged by its promises, which shows what happens when a switch is off.
-  const careful = modeOf(id) !== `${DESIGN}:as-written`;
   const posix = switches["posix-disk"];
   const groups = (config: ClusterConfig): readonly NodeGroup[] => groupsOf(config, switches);
   const dynamic = switches.epochs || switches.promotion || switches.reservation;
@@ -141,7 +140,7 @@ export function sharedDisk(
     [MODE_SWITCHES]: {
       declared: declareSwitches(switches),
       sketch: AS_WRITTEN,
-      build: (changed, name) => sharedDisk({ ...switches, ...changed }, name, parts),
+      build: (changed, name) => sharedDisk({ ...switches, ...changed }, name, parts, careful),
     },
     protocol: { ...UNREPLICATED, storage: "shared-disk", failover: switches.promotion ? "operator" : "none" },
     opensEngine: true,
