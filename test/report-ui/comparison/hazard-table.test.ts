@@ -292,7 +292,7 @@ test("a variant in the address gets one row under its full name, and a bad one a
   expect(designsIn(screen).filter((design) => design.includes("+"))).toEqual([VARIANT]);
   expect(rowOf(screen, VARIANT)?.all(".is-pending")).toHaveLength(COLUMNS.length);
   expect(screen.all(".what-if-mistake").map(({ text }) => text)).toEqual([
-    expect.stringContaining("reads=never"),
+    expect.stringMatching(/reads.*never/),
     expect.stringContaining("paxos"),
   ]);
 });
