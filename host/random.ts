@@ -55,6 +55,11 @@ export abstract class RandomStream {
     return items[this.below(items.length)] as T;
   }
 
+  /** Returns a number for a plan's `choice`, which is taken modulo the number of candidates. It favours none of up to six. */
+  choice(): number {
+    return this.below(60);
+  }
+
   /** Returns a new array with the items in random order. */
   shuffle<T>(items: readonly T[]): T[] {
     const shuffled = [...items];

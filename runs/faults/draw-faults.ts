@@ -51,7 +51,7 @@ function drawFault(random: RandomStream, kind: DrawnKind, { roles, span, longest
   const several = random.chance(1, 6);
   const on = {
     role: random.pick(roles),
-    choice: random.below(60),
+    choice: random.choice(),
     ...(several ? { count: random.between(2, 4) } : {}),
   };
   const duringWrite = definitionOf(kind).crash === true ? random.chance(2, 3) : random.chance(1, 5);
@@ -117,7 +117,7 @@ export function drawChaos(random: RandomStream, options: ChaosOptions): Pick<Pla
     span,
     longest: 2 * span,
   });
-  const healing = { after: 3 * span + CLIENT_TIMEOUT, core: random.below(60), ...(rest ? { rest } : {}) };
+  const healing = { after: 3 * span + CLIENT_TIMEOUT, core: random.choice(), ...(rest ? { rest } : {}) };
   return { faults: withMoments(random, faults), healing };
 }
 

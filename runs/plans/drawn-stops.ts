@@ -38,7 +38,7 @@ function drawStop(random: RandomStream, others: readonly PlannedFault[]): Planne
     at: random.below(Math.max(...others.map(({ at }) => at)) + 1),
     lasts: random.pick([1, 20, 500]) * MILLISECOND,
     duringWrite: true,
-    on: { role: random.pick(["primary", "node"] as const), choice: random.below(60) },
+    on: { role: random.pick(["primary", "node"] as const), choice: random.choice() },
     fault: STOP,
   };
 }

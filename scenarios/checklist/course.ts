@@ -287,7 +287,7 @@ export class Course {
       })),
       faults: [...this.faults],
       ...(this.unbounded && { unbounded: true }),
-      healing: { notBefore: now, after, core: this.random.below(60), confirmsAllowedHarm: false },
+      healing: { notBefore: now, after, core: this.random.choice(), confirmsAllowedHarm: false },
       limit: after + DEFAULT_LIMIT,
     };
   }

@@ -36,7 +36,7 @@ export const hotKey = defineScenario({
         longest: span,
       }),
       onCall: { reaction: span },
-      healing: { after: 5 * SECOND, core: random("core").below(60) },
+      healing: { after: 5 * SECOND, core: random("core").choice() },
     };
   },
 });

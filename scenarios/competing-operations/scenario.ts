@@ -52,7 +52,7 @@ export function competingOperationsOf(design: SurveyedDesign, survey: DesignSurv
         clients: drawCompetingClients(random("clients"), workload, source, course),
         faults: faults.filter(({ fault }) => toleratesKind(faultModel, fault.kind)),
         onCall: SURVEYED.onCall,
-        healing: { notBefore: course.end, after, core: random("core").below(60) },
+        healing: { notBefore: course.end, after, core: random("core").choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

@@ -29,7 +29,7 @@ export function contentionOf(_design: SurveyedDesign, { storage, traffic }: Desi
         cluster: { replicas: 2, engine: {}, settings: SURVEYED.settings },
         clients,
         onCall: SURVEYED.onCall,
-        healing: { notBefore: end, after, core: limits.below(60) },
+        healing: { notBefore: end, after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

@@ -34,7 +34,7 @@ export function drawFollowerReaders(
   return Array.from({ length: READERS }, (_, place): ClientPlan => {
     // One reader stays with one node. The other changes nodes, and must never see older data than before.
     const drawTarget = (): NonNullable<ClientStep["target"]> =>
-      place === 0 ? { role: "replica", choice: 0 } : { role: "replica", choice: random.below(60), fresh: "session" };
+      place === 0 ? { role: "replica", choice: 0 } : { role: "replica", choice: random.choice(), fresh: "session" };
     // A client that never asks the primary takes the first node for it, and would never read there as at a follower.
     const aim = place > 0 && promotionOf(survey) !== undefined && ({ aim: { node: "primary", until: end } } as const);
     const steps = changes.map(({ at = 0, operation }): ClientStep => {

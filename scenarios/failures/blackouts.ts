@@ -33,7 +33,7 @@ export const blackouts = defineScenario({
         lasts: FOR_GOOD,
         on: moments.pick<FaultSubject>([
           { role: "primary", choice: 0 },
-          { role: "node", choice: moments.below(60) },
+          { role: "node", choice: moments.choice() },
         ]),
       };
       return round === lossy ? [lost, blackout] : [blackout];
@@ -41,7 +41,7 @@ export const blackouts = defineScenario({
     const full: TimedFault = {
       at: moments.below(rounds * SECOND),
       lasts: moments.between(50, 1_000) * MILLISECOND,
-      on: { role: moments.pick(["primary", "node"]), choice: moments.below(60) },
+      on: { role: moments.pick(["primary", "node"]), choice: moments.choice() },
       fault: { kind: "disk-full" },
     };
     // Slow disks make it likely that a write is in progress when the power fails.
@@ -70,7 +70,7 @@ export const blackouts = defineScenario({
         (a, b) => a.at - b.at,
       ),
       onCall: { reaction: moments.pick([20, 500]) * MILLISECOND },
-      healing: { after: 30 * SECOND, core: moments.below(60), rest: random("rest").chance(1, 4) },
+      healing: { after: 30 * SECOND, core: moments.choice(), rest: random("rest").chance(1, 4) },
     };
   },
 });

@@ -1,4 +1,12 @@
-import { CHAOS_FAULTS, defineScenario, drawChaos, drawCluster, holdEverywhere, violates, withOperatorSteps } from "../kit.ts";
+import {
+  CHAOS_FAULTS,
+  defineScenario,
+  drawChaos,
+  drawCluster,
+  holdEverywhere,
+  violates,
+  withOperatorSteps,
+} from "../kit.ts";
 import type { ClientPlan, RandomStream } from "../kit.ts";
 import { MILLISECOND } from "../../host/time.ts";
 import { bankClients } from "../workloads/bank.ts";
@@ -77,7 +85,7 @@ export const failover = defineScenario({
           oneIn: 4,
           max: 2,
           draw: () => ({
-            on: { role: hands.pick(["replica", "primary", "node"]), choice: hands.below(60) },
+            on: { role: hands.pick(["replica", "primary", "node"]), choice: hands.choice() },
             fault: { kind: "operator", action: hands.pick(["promote", "promote", "failover"]) },
           }),
         },

@@ -73,7 +73,7 @@ export const hardFailover = defineScenario({
         (a, b) => a.at - b.at,
       ),
       onCall: { reaction: 200 * MILLISECOND },
-      healing: { after: 3 * SPAN, core: faults.below(60) },
+      healing: { after: 3 * SPAN, core: faults.choice() },
     };
   },
 });
@@ -98,7 +98,7 @@ function sleepers(random: RandomStream): ClientPlan[] {
 function lagging(random: RandomStream, failure: Duration): TimedFault {
   const before = random.between(120, 250) * MILLISECOND;
   const lasts = before + random.between(0, 400) * MILLISECOND;
-  const on = { role: "replica", choice: random.below(60) } as const;
+  const on = { role: "replica", choice: random.choice() } as const;
   return { at: failure - before, lasts, on, fault: FROM_NODES };
 }
 

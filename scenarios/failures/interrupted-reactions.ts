@@ -74,7 +74,7 @@ export function interruptedReactionsOf(design: SurveyedDesign, survey: DesignSur
         clients: drawClients(random("clients"), workload, cause, interruption),
         faults: [cause.outage, ...interruption.faults],
         onCall: SURVEYED.onCall,
-        healing: { after, core: limits.below(60) },
+        healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

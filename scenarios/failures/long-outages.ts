@@ -40,12 +40,12 @@ export const longOutages = defineScenario({
         lasts: promotes ? 0 : faults.between(300, faults.pick([2_000, 8_000])) * MILLISECOND,
         duringWrite: faults.chance(1, 2),
         on: promotes
-          ? { role: "replica", choice: faults.below(60) }
+          ? { role: "replica", choice: faults.choice() }
           : faults.pick<FaultSubject>([
               { role: "primary", choice: 0 },
               { role: "primary", choice: 0 },
-              { role: "replica", choice: faults.below(60) },
-              { role: "node", choice: faults.below(60), count: 2 },
+              { role: "replica", choice: faults.choice() },
+              { role: "node", choice: faults.choice(), count: 2 },
             ]),
         fault: promotes
           ? { kind: "operator", action: "promote" }
@@ -64,7 +64,7 @@ export const longOutages = defineScenario({
       at: faults.below(SPAN),
       lasts: 0,
       duringWrite: true,
-      on: { role: "replica", choice: faults.below(60) },
+      on: { role: "replica", choice: faults.choice() },
       fault: { kind: "operator", action: "resync" },
     };
     const strikes = Array.from({ length: faults.between(2, 8) }, strike);
@@ -96,7 +96,7 @@ export const longOutages = defineScenario({
       })),
       faults: [...strikes, ...(faults.chance(1, 2) ? [resync] : [])].sort((a, b) => a.at - b.at),
       onCall: { reaction: limits.pick([50, 500]) * MILLISECOND },
-      healing: { after: 2 * SPAN, core: faults.below(60) },
+      healing: { after: 2 * SPAN, core: faults.choice() },
     };
   },
 });

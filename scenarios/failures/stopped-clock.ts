@@ -46,7 +46,7 @@ export const stoppedClock = defineScenario({
       ],
       unbounded: true,
       onCall: { reaction: 500 * MILLISECOND },
-      healing: { after: WAKES + 5 * SECOND, core: faults.below(60) },
+      healing: { after: WAKES + 5 * SECOND, core: faults.choice() },
     };
   },
 });

@@ -47,7 +47,7 @@ export function busyCluster(
     clients,
     faults: [...faults].sort((a, b) => a.at - b.at),
     onCall: { reaction: 200 * MILLISECOND },
-    healing: { after: 15 * SECOND, core: limits.below(60) },
+    healing: { after: 15 * SECOND, core: limits.choice() },
     limit: 300 * SECOND,
   };
 }

@@ -24,7 +24,7 @@ export const manifestHazard = defineColumn({
       at: draws.below(SPAN / 20),
       lasts: draws.between(SPAN / 3, SPAN / 2),
       duringWrite: false,
-      on: { role: "replica", choice: draws.below(60), mount: "local" },
+      on: { role: "replica", choice: draws.choice(), mount: "local" },
       fault: { kind: draws.pick(["kill", "power-loss", "wipe"] as const) },
     };
     const slowCopy: PlannedFault = {

@@ -18,7 +18,7 @@ export function delayReplicas(draws: RandomStream): PlannedFault[] {
   // Without a replica that applies writes late, whether reads are stale would be luck.
   const slowDisk: PlannedFault = {
     ...slowLinks,
-    on: { role: "replica", choice: draws.below(60), mount: "local" },
+    on: { role: "replica", choice: draws.choice(), mount: "local" },
     fault: { kind: "disk-slow", factor: 3 },
   };
   return [slowLinks, slowDisk];

@@ -44,7 +44,7 @@ export const calmSteps = defineScenario({
       faults: hands.shuffle(STEPS).map((action, index) => {
         const at = index * INTERVAL + hands.below(100 * MILLISECOND);
         // A node that leads no group has no range to change.
-        return stepOf(at, action.includes("shard") ? "leader" : "node", hands.below(60), action);
+        return stepOf(at, action.includes("shard") ? "leader" : "node", hands.choice(), action);
       }),
       healing: { after: (STEPS.length + 4) * INTERVAL, core: 0 },
     };

@@ -54,7 +54,7 @@ function createStepSource(
       const deletes = workload === "register" && random.chance(1, 5);
       return { wait: 0, operation: deletes ? { op: "delete", key } : change(key) };
     }
-    const target = { role: "replica", choice: random.below(60) } as const;
+    const target = { role: "replica", choice: random.choice() } as const;
     return { wait: 0, operation: read(key), ...(random.chance(1, 3) && { target }) };
   };
 }

@@ -74,7 +74,7 @@ export function rollingUpgradeOf(design: SurveyedDesign, survey: DesignSurvey): 
           ...drawSteps(random("steps"), design, survey, course),
           ...drawOtherFaults(random("faults"), design, survey, course),
         ],
-        healing: { after, core: random("healing").below(60) },
+        healing: { after, core: random("healing").choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

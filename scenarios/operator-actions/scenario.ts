@@ -52,7 +52,7 @@ export function operatorActionsOf(design: SurveyedDesign, survey: DesignSurvey):
         ],
         onCall: SURVEYED.onCall,
         // Cleaning up after an interrupted action may take longer than the rest of the run.
-        healing: { notBefore: end, after, core: limits.below(60), rest: limits.chance(1, 5) },
+        healing: { notBefore: end, after, core: limits.choice(), rest: limits.chance(1, 5) },
         limit: after + DEFAULT_LIMIT,
       };
     },

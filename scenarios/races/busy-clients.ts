@@ -40,7 +40,7 @@ export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
         clients: drawClients(random("clients"), design, survey),
         faults: isSlow ? [strike(0, after, ALL_NODES, { kind: "disk-slow", factor: 10 })] : [],
         onCall: SURVEYED.onCall,
-        healing: { after, core: limits.below(60) },
+        healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

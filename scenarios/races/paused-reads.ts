@@ -51,7 +51,7 @@ export function pausedReadsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
           return strike(pausesAt, wakesAt - pausesAt, on, { kind: "pause" });
         }),
         onCall: SURVEYED.onCall,
-        healing: { after, core: draws.below(60) },
+        healing: { after, core: draws.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

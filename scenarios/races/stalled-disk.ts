@@ -51,7 +51,7 @@ export function stalledDiskOf(design: SurveyedDesign, survey: DesignSurvey): Sce
         clients: drawClients(random("clients"), workload, rounds, period),
         faults: beyondModel.length > 0 ? beyondModel : faults,
         onCall: SURVEYED.onCall,
-        healing: { after, core: limits.below(60) },
+        healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

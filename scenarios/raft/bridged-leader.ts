@@ -31,11 +31,11 @@ export const bridgedLeader = defineScenario({
         {
           at,
           lasts: FOR_GOOD,
-          on: { role: "replica", choice: moments.below(60) },
+          on: { role: "replica", choice: moments.choice() },
           fault: { kind: "partition", shape: "bridge" },
         },
       ],
-      healing: { after: at + moments.between(1_000, 3_000) * MILLISECOND, core: moments.below(60) },
+      healing: { after: at + moments.between(1_000, 3_000) * MILLISECOND, core: moments.choice() },
     };
   },
 });

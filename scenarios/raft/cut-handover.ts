@@ -62,7 +62,7 @@ export const cutHandover = defineScenario({
         latecomers: { clients: 60, within: span, weights: WRITES_ALONE },
       }),
       faults: faults.sort((a, b) => a.at - b.at),
-      healing: { after: span, core: moments.below(60) },
+      healing: { after: span, core: moments.choice() },
     };
   },
 });

@@ -35,11 +35,11 @@ export const expiredSessions = defineScenario({
           at,
           lasts: moments.between(1_100, 2_000) * MILLISECOND,
           duringWrite: true,
-          on: { role: "client", choice: moments.below(60) },
+          on: { role: "client", choice: moments.choice() },
           fault: { kind: "clog" },
         },
-        stepOf(at, "node", moments.below(60), "transfer-leader"),
-        stepOf(at, "leader", moments.below(60), "move-shard"),
+        stepOf(at, "node", moments.choice(), "transfer-leader"),
+        stepOf(at, "leader", moments.choice(), "move-shard"),
       ];
     });
     return {

@@ -41,7 +41,7 @@ export const leftBehind = defineScenario({
           { kind: "pause" },
         ] as const),
       })),
-      healing: { after: ABSENCES * INTERVAL, core: moments.below(60) },
+      healing: { after: ABSENCES * INTERVAL, core: moments.choice() },
     };
   },
 });

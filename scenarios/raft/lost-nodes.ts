@@ -124,7 +124,7 @@ function lossOf({ name, summary, nodes, claims, on, fault, topologies = [] }: Lo
             at: faults.between(SECOND, 2 * SECOND),
             lasts: FOR_GOOD,
             duringWrite: false,
-            on: { ...on, choice: faults.below(60) },
+            on: { ...on, choice: faults.choice() },
             fault: fault ?? { kind: faults.pick(["kill", "power-loss"] as const) },
           },
         ],

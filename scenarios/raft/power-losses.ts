@@ -40,7 +40,7 @@ export const powerLosses = defineScenario({
           fault: { kind: "power-loss" },
         })),
       ],
-      healing: { after: 10 * SECOND, core: moments.below(60) },
+      healing: { after: 10 * SECOND, core: moments.choice() },
     };
   },
 });

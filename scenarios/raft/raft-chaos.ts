@@ -54,7 +54,7 @@ export const raftChaos = defineScenario({
           oneIn: 2,
           max: 4,
           draw: () => ({
-            on: { role: "node", choice: hands.below(60) },
+            on: { role: "node", choice: hands.choice() },
             fault: { kind: "operator", action: "transfer-leader" },
           }),
         },

@@ -58,7 +58,7 @@ export const removedLeader = defineScenario({
           fault: { kind: moments.pick(["kill", "power-loss"] as const) },
         },
       ],
-      healing: { after: cut + 2 * SECOND, core: moments.below(60) },
+      healing: { after: cut + 2 * SECOND, core: moments.choice() },
     };
   },
 });

@@ -61,7 +61,7 @@ export const returningLeader = defineScenario({
           fault: { kind: moments.pick(["kill", "power-loss"] as const) },
         },
       ],
-      healing: { after: span + 4 * SECOND, core: moments.below(60) },
+      healing: { after: span + 4 * SECOND, core: moments.choice() },
     };
   },
 });

@@ -50,7 +50,7 @@ export const rottenLog = defineScenario({
           fault: { kind: "kill" },
         },
       ],
-      healing: { after: lost + 4 * SECOND, core: moments.below(60) },
+      healing: { after: lost + 4 * SECOND, core: moments.choice() },
     };
   },
 });

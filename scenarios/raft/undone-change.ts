@@ -51,7 +51,7 @@ export const undoneChange = defineScenario({
           fault: { kind: "partition", shape: "outgoing" },
         },
       ],
-      healing: { after: 4 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: 4 * SECOND, core: moments.choice(), rest: true },
     };
   },
 });

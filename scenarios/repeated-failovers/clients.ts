@@ -79,7 +79,7 @@ function steadyClients(random: RandomStream, { insert, overwrite, read }: Operat
   const freshness = random.pick([{}, { fresh: "session" }, { fresh: pace }] as const);
   const inSession = (at: Duration): ClientStep[] => [
     stepAt(at, random.pick([overwrite, read])),
-    { ...stepAt(at, read), target: { role: "replica", choice: random.below(60), ...freshness } },
+    { ...stepAt(at, read), target: { role: "replica", choice: random.choice(), ...freshness } },
   ];
   const backlogAt = random.pick(rounds).back - pace / 2;
   const kinds: [name: string, inTwelve: number, steps: ClientStep[]][] = [

@@ -43,7 +43,7 @@ export function repeatedFailoversOf(design: SurveyedDesign, survey: DesignSurvey
         faults: new FailoverFaults(random("faults"), survey, design.faultModel, course).draw(),
         priorities: limits.chance(1, 5),
         onCall: SURVEYED.onCall,
-        healing: { after, core: limits.below(60) },
+        healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

@@ -63,7 +63,7 @@ export const calmChanges: readonly Scenario[] = CALM_CHANGES.map((action) =>
           }),
         ],
         faults: Array.from({ length: 6 }, (_, index) =>
-          stepOf((index + 1) * 40 * MILLISECOND, "leader", operator.below(60), action),
+          stepOf((index + 1) * 40 * MILLISECOND, "leader", operator.choice(), action),
         ),
         limit: 100 * SECOND,
       };

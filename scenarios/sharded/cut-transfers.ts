@@ -21,11 +21,11 @@ export const cutTransfers = defineScenario({
     const cuts = Array.from({ length: CUTS }, (_, index): TimedFault => ({
       at: index * BETWEEN + limits.below(BETWEEN),
       lasts: limits.between(100, 400) * MILLISECOND,
-      on: { role: "client", choice: limits.below(60) },
+      on: { role: "client", choice: limits.choice() },
       fault: { kind: "clog" },
     }));
     const moves = Array.from({ length: limits.pick([0, CUTS]) }, (_, index) =>
-      stepOf(index * BETWEEN, "leader", limits.below(60), "move-shard"),
+      stepOf(index * BETWEEN, "leader", limits.choice(), "move-shard"),
     );
     return {
       cluster: {

@@ -33,12 +33,12 @@ export const dividedMembers = defineScenario({
       faults: Array.from({ length: PARTITIONS }, (_, index): TimedFault[] => {
         const at = index * BETWEEN + limits.below(BETWEEN / 5);
         return [
-          stepOf(at, "node", limits.below(60), "move-replica"),
+          stepOf(at, "node", limits.choice(), "move-replica"),
           {
             at,
             lasts: limits.between(700, 1_000) * MILLISECOND,
             duringChange: "membership",
-            on: { role: "node", choice: limits.below(60), count: 2 },
+            on: { role: "node", choice: limits.choice(), count: 2 },
             fault: { kind: "partition", shape: "from-nodes" },
           },
         ];

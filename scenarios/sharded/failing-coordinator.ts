@@ -50,7 +50,7 @@ export const failingCoordinator = defineScenario({
         // The moment within the change depends on this time, too.
         const at = index * BETWEEN + limits.below(BETWEEN / 2);
         return [
-          stepOf(at, "leader", limits.below(60), action),
+          stepOf(at, "leader", limits.choice(), action),
           {
             at,
             lasts: limits.between(50, 300) * MILLISECOND,

@@ -44,7 +44,7 @@ export const longFork = defineScenario({
         stepOf(
           index * BETWEEN,
           "leader",
-          limits.below(60),
+          limits.choice(),
           limits.pick(["move-shard", "move-shard", "transfer-leader"]),
         ),
       ),

@@ -37,11 +37,11 @@ export const lostAnswers = defineScenario({
       at: index * BETWEEN,
       lasts: limits.between(1_200, 2_000) * MILLISECOND,
       duringWrite: true,
-      on: { role: "client", choice: limits.below(60) },
+      on: { role: "client", choice: limits.choice() },
       fault: { kind: "clog" },
     }));
     const moves = Array.from({ length: MOVES }, (_, index) =>
-      stepOf(Math.floor((index * CUTS * BETWEEN) / MOVES), "leader", operator.below(60), "move-shard"),
+      stepOf(Math.floor((index * CUTS * BETWEEN) / MOVES), "leader", operator.choice(), "move-shard"),
     );
     return {
       ...drawn,

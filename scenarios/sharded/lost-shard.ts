@@ -72,11 +72,11 @@ function lossOf({ name, summary, claims, topologies, settings, nodes, role, move
           {
             at: lostAt,
             lasts: FOR_GOOD,
-            on: { role, choice: faults.below(60) },
+            on: { role, choice: faults.choice() },
             fault: { kind: "kill" },
           },
           ...Array.from({ length: moves ? 4 : 0 }, (_, index) =>
-            stepOf(lostAt + (1 + 3 * index) * SECOND, "leader", faults.below(60), "move-shard"),
+            stepOf(lostAt + (1 + 3 * index) * SECOND, "leader", faults.choice(), "move-shard"),
           ),
         ],
         healing: { after: 60 * SECOND, core: 0 },

@@ -63,7 +63,7 @@ export const movingAccounts = defineScenario({
         }),
       ],
       faults: Array.from({ length: MOVES }, (_, index) =>
-        stepOf(index * BETWEEN, "leader", operator.below(60), "move-shard"),
+        stepOf(index * BETWEEN, "leader", operator.choice(), "move-shard"),
       ),
       // At the end, all data is read and compared.
       healing: { after: 20 * SECOND, core: 0 },

@@ -131,7 +131,7 @@ function transactions(random: RandomStream, steps: number): ClientPlan[] {
 function drawSteps(random: RandomStream, span: number): TimedFault[] {
   return Array.from({ length: random.between(3, 5) }, () => {
     const at = random.below(span);
-    const choice = random.below(60);
+    const choice = random.choice();
     const changes = [...SHARD_CHANGES];
     const drawChange = (): ShardChange => changes.splice(random.below(changes.length), 1)[0] as ShardChange;
     const first = drawChange();
@@ -140,7 +140,7 @@ function drawSteps(random: RandomStream, span: number): TimedFault[] {
       // The next node probably leads other groups. A group takes part in one change at a time.
       steps.push({ ...stepOf(at, "leader", choice + steps.length, STEPS[drawChange()]), duringChange: first });
     }
-    if (random.chance(1, 3)) steps.push(stepOf(at, "node", random.below(60), random.pick(OTHERS)));
+    if (random.chance(1, 3)) steps.push(stepOf(at, "node", random.choice(), random.pick(OTHERS)));
     if (random.chance(1, 2)) return steps;
     const failure: TimedFault = {
       at,

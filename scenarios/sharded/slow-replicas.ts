@@ -41,10 +41,10 @@ export const slowReplicas = defineScenario({
         {
           at: index * BETWEEN,
           lasts: limits.between(20, 150) * MILLISECOND,
-          on: { role: "node", choice: limits.below(60) },
+          on: { role: "node", choice: limits.choice() },
           fault: { kind: "disk-stall" },
         },
-        stepOf(index * BETWEEN, "leader", limits.below(60), "move-shard"),
+        stepOf(index * BETWEEN, "leader", limits.choice(), "move-shard"),
       ]).flat(),
       healing: { after: 20 * SECOND, core: 0 },
       limit: 100 * SECOND,

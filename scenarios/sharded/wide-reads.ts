@@ -38,11 +38,11 @@ export const wideReads = defineScenario({
       }),
       faults: Array.from({ length: MOVES }, (_, index): TimedFault[] => {
         const at = index * BETWEEN;
-        const move = stepOf(at, "leader", operator.below(60), "move-shard");
+        const move = stepOf(at, "leader", operator.choice(), "move-shard");
         const cut: TimedFault = {
           at: at + cuts.below(BETWEEN),
           lasts: cuts.between(200, 500) * MILLISECOND,
-          on: { role: "client", choice: cuts.below(60) },
+          on: { role: "client", choice: cuts.choice() },
           fault: { kind: "clog" },
         };
         return index % 3 === 0 ? [move, cut] : [move];

@@ -156,7 +156,7 @@ function faultWithinSpan(
     at: random.below(SPAN),
     lasts: random.between(min, max) * MILLISECOND,
     duringWrite: random.chance(1, 2),
-    on: { role, choice: random.below(60) },
+    on: { role, choice: random.choice() },
     fault,
   };
 }

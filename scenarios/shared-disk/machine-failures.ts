@@ -73,7 +73,7 @@ export function retryableFailure(random: RandomStream, fault: Fault, role: Fault
 
 function failure(random: RandomStream, fault: Fault, role: FaultSubject["role"], lasts: Duration): PlannedFault {
   const at = random.between(1_500, 2_500) * MILLISECOND;
-  return { at, lasts, duringWrite: false, on: { role, choice: random.below(60) }, fault };
+  return { at, lasts, duringWrite: false, on: { role, choice: random.choice() }, fault };
 }
 
 /**

@@ -34,7 +34,7 @@ export const rivalPromotions = defineScenario({
         .flat()
         .sort((a, b) => a.at - b.at),
       onCall: { reaction: 500 * MILLISECOND },
-      healing: { after: ROUNDS * INTERVAL + 2 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ROUNDS * INTERVAL + 2 * SECOND, core: moments.choice(), rest: true },
     };
   },
 });

@@ -42,7 +42,7 @@ export function storageFaultsOf(design: SurveyedDesign, survey: DesignSurvey): S
         clients: storageClients(random("clients"), design, survey, course, crossesPages),
         ...drawFaults(),
         onCall: SURVEYED.onCall,
-        healing: { after, core: limits.below(60) },
+        healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
     },

@@ -32,7 +32,7 @@ const swap =
   });
 const readReplica: Probe = (random, unique) => {
   const freshness = random.pick([{}, { fresh: "session" }, { fresh: 200 * MILLISECOND }] as const);
-  return { ...read(random, unique), target: { role: "replica", choice: random.below(60), ...freshness } };
+  return { ...read(random, unique), target: { role: "replica", choice: random.choice(), ...freshness } };
 };
 const transfer: Probe = (random) => {
   const [from, to] = random.shuffle(ACCOUNTS) as [string, string];

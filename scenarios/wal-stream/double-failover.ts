@@ -87,7 +87,7 @@ function drawFailure(random: RandomStream, at: Duration): PlannedFault[] {
       return [cutOff(primary, 100 * MILLISECOND), { ...soon, lasts, on: primary, fault: crash }];
     case "with-replica": {
       // For a while there is only the other replica, which lags behind. It must not be promoted.
-      const choice = random.below(60);
+      const choice = random.choice();
       const outage = { ...soon, lasts: lasts + 500 * MILLISECOND, fault: { kind: "kill" } } as const;
       return [
         cutOff({ role: "replica", choice }, 100 * MILLISECOND),

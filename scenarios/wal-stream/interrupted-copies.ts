@@ -22,7 +22,7 @@ export const interruptedCopies = defineScenario({
       const at = round * INTERVAL + moments.between(100, 300) * MILLISECOND;
       const lasts = moments.between(300, 900) * MILLISECOND;
       const returns = at + lasts;
-      const shared = { duringWrite: false, on: { role: "replica", choice: moments.below(60), count } } as const;
+      const shared = { duringWrite: false, on: { role: "replica", choice: moments.choice(), count } } as const;
       const absence: PlannedFault = { ...shared, at, lasts, fault: { kind: "partition", shape: "from-nodes" } };
       if (moments.chance(1, 2)) {
         return [
@@ -79,7 +79,7 @@ export const interruptedCopies = defineScenario({
           : []),
         ...faults.flat(),
       ].sort((a, b) => a.at - b.at),
-      healing: { after: ROUNDS * INTERVAL + 5 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ROUNDS * INTERVAL + 5 * SECOND, core: moments.choice(), rest: true },
     };
   },
 });

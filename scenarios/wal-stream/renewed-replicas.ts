@@ -22,7 +22,7 @@ export const renewedReplicas = defineScenario({
     const either = (): Pick<PlannedFault, "duringWrite" | "on" | "lasts"> => ({
       duringWrite: false,
       lasts: 0,
-      on: { role: "replica", choice: moments.below(60) },
+      on: { role: "replica", choice: moments.choice() },
     });
     const perMillion = moments.pick([0, 100_000, 200_000]);
     const faults = Array.from({ length: ROUNDS }, (_, round): PlannedFault[] => [
@@ -61,7 +61,7 @@ export const renewedReplicas = defineScenario({
           : [{ ...replicas, at: 0, lasts: FOR_GOOD, fault: { kind: "packet-loss", perMillion } } as const]),
         ...faults.flat(),
       ],
-      healing: { after: ROUNDS * INTERVAL + 2 * SECOND, core: moments.below(60), rest: true },
+      healing: { after: ROUNDS * INTERVAL + 2 * SECOND, core: moments.choice(), rest: true },
     };
   },
 });

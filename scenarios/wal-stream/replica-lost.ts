@@ -36,7 +36,7 @@ export const replicaLost = defineScenario({
         {
           at: faults.between(SECOND, 2 * SECOND),
           lasts: FOR_GOOD,
-          on: { role: "replica", choice: faults.below(60) },
+          on: { role: "replica", choice: faults.choice() },
           fault: { kind: faults.pick(["kill", "power-loss"] as const) },
         },
       ],

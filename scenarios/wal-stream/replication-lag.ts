@@ -50,7 +50,7 @@ function replicationLagOf({ name, summary, pause, cutOff }: LagOptions): Scenari
       const cut: TimedFault = {
         at: limits.between(30, 80) * MILLISECOND,
         lasts: cutOff,
-        on: { role: "replica", choice: limits.below(60) },
+        on: { role: "replica", choice: limits.choice() },
         fault: { kind: "partition", shape: "from-nodes" },
       };
       const common = { keys: limits.between(1, 4), bytes: [20, limits.pick([200, 2000])] } as const;

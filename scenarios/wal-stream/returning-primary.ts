@@ -68,7 +68,7 @@ function withSession(random: RandomStream, client: ClientPlan): ClientPlan {
   const read: ClientStep = {
     wait: others.length > 0 ? 0 : wait,
     operation: { op: "read", key },
-    target: { role: "replica", choice: random.below(60), fresh: "session" },
+    target: { role: "replica", choice: random.choice(), fresh: "session" },
   };
   return { ...client, steps: [...client.steps, ...others, read] };
 }

@@ -33,7 +33,7 @@ export const stalePromotion = defineScenario({
         {
           at: cut,
           lasts: FOR_GOOD,
-          on: { role: "replica", choice: faults.below(60) },
+          on: { role: "replica", choice: faults.choice() },
           fault: { kind: "partition", shape: "from-nodes" },
         },
         {

@@ -38,7 +38,7 @@ export const upgradeChaos = defineScenario({
       oneIn: 3,
       max: 3,
       draw: () => ({
-        on: { role: hands.pick(["replica", "primary", "node"]), choice: hands.below(60) },
+        on: { role: hands.pick(["replica", "primary", "node"]), choice: hands.choice() },
         fault: {
           kind: "operator",
           action: hands.pick(["promote", "failover", "transfer-leader"]),
@@ -77,14 +77,14 @@ function upgradeWithin(random: RandomStream, span: Duration): TimedFault[] {
     at,
     lasts: 0,
     duringWrite: random.chance(1, 2),
-    on: { role: random.pick(["primary", "node"]), choice: random.below(60) },
+    on: { role: random.pick(["primary", "node"]), choice: random.choice() },
     fault: { kind: "operator", action: "upgrade-to-raft" },
   };
   if (!random.chance(1, 2)) return [upgrade];
   const failure: TimedFault = {
     at: at + random.below(random.pick([20, 100, 1000]) * MILLISECOND),
     lasts: random.between(1, 2000) * MILLISECOND,
-    on: { role: random.pick(["primary", "node"]), choice: random.below(60) },
+    on: { role: random.pick(["primary", "node"]), choice: random.choice() },
     fault: random.pick<Fault>([
       { kind: "kill" },
       { kind: "power-loss" },

@@ -14,16 +14,13 @@ export type Range = readonly [low: number, high: number];
  */
 export type ReadRole = ReadTarget["role"] | Pick<ReadTarget, "role" | "fresh">;
 
-/** Larger than the number of replicas in any plan. The choice is taken modulo the number of replicas. */
-const CHOICES = 60;
-
 export function drawn(random: RandomStream, [low, high]: Range): number {
   return random.between(low, high);
 }
 
 export function drawTarget(random: RandomStream, from: ReadRole): ReadTarget {
   const { role, fresh } = typeof from === "string" ? { role: from } : from;
-  const choice = role === "replica" ? random.below(CHOICES) : 0;
+  const choice = role === "replica" ? random.choice() : 0;
   return fresh === undefined ? { role, choice } : { role, choice, fresh };
 }
 

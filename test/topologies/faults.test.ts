@@ -36,7 +36,7 @@ function during(scenario: Scenario, name: string, ...groups: readonly (readonly 
           longest: SECOND,
         }),
       ),
-      healing: { after: 20 * SECOND, core: random("core").below(60) },
+      healing: { after: 20 * SECOND, core: random("core").choice() },
       // The healed core may lack the primary, and some designs need a person to replace it.
       onCall: { reaction: SECOND },
     }),

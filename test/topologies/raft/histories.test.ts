@@ -33,7 +33,7 @@ function during(scenario: Scenario, name: string, classes: readonly DrawnKind[],
           span: SECOND,
           longest: 2 * SECOND,
         }),
-        healing: { after: 8 * SECOND, core: random("core").below(60) },
+        healing: { after: 8 * SECOND, core: random("core").choice() },
       };
     },
   };
