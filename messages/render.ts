@@ -79,14 +79,14 @@ function describeKeyAs(form: "set" | "queue" | "from", key: string | number | un
   return say(language, key === NO_KEY ? `key-${form}-absent` : `key-${form}`, key === undefined ? {} : { key });
 }
 
-/** The formats that show a name by its text, each with the family of those texts. */
-const WORDS = new Map<string, Family>([
-  ["fault", "fault"],
-  ["op", "picture-op"],
-  ["code", "picture-code"],
-  ["mark", "mark"],
-  ["word", "word"],
-  ["message", "message-word"],
+/** The formats that show a name by its text. */
+const WORDS = new Map<string, (name: string, language: Language) => string>([
+  ["fault", faultName],
+  ["op", (name, language) => wordFor("picture-op", name, language)],
+  ["code", (name, language) => wordFor("picture-code", name, language)],
+  ["mark", (name, language) => wordFor("mark", name, language)],
+  ["word", (name, language) => wordFor("word", name, language)],
+  ["message", (name, language) => wordFor("message-word", name, language)],
 ]);
 
 /** Formats a parameter. */
@@ -112,8 +112,8 @@ function shown(
       say(language, epoch === "0" ? "value-entry" : "value-position", { host, epoch, entry }),
     );
   }
-  const family = WORDS.get(format);
-  if (family !== undefined) return wordFor(family, String(value), language);
+  const findWord = WORDS.get(format);
+  if (findWord !== undefined) return findWord(String(value), language);
   // checkers/support/describe-value.ts writes "nothing" in English only.
   if (format === "change" && value === "nothing") return say(language, "value-deletion");
   if (format === "is")
