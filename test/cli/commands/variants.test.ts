@@ -113,7 +113,9 @@ test(
   "a hunt saves a case of a user's variant, which fails again, and passes on the base",
   { tags: ["long"] },
   async () => {
-    const hunted = await faultline(`hunt ${design}+no-syncs --workers 1 --json --cases ${join(folder, "cases")}`);
+    const hunted = await faultline(
+      `hunt ${design}+no-syncs --seed 1 --workers 1 --json --cases ${join(folder, "cases")}`,
+    );
     expect(hunted.code, hunted.err).toBe(1);
     const saved = (JSON.parse(hunted.out) as { findings: { case: string }[] }).findings[0].case;
     expect((await faultline(`replay ${saved}`)).code).toBe(1);
