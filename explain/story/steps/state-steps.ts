@@ -71,7 +71,10 @@ export function stateClues(run: ToldRun, subject: Subject, all: readonly FieldCh
     return relevance === 0 ? [] : history.slice(-count).map((change) => ({ ...change, relevance }));
   });
   chosen.sort((a, b) => b.event - a.event || b.relevance - a.relevance);
-  const steps = groupRecords(chosen, ({ host, event }) => `${host} ${event}`).slice(0, MAX_CHANGES);
+  const steps = groupRecords(chosen, ({ host, event, path }) => `${host} ${event} ${groupOf(path)}`).slice(
+    0,
+    MAX_CHANGES,
+  );
   return steps.flatMap((changes): Clue | [] => {
     const { host, time, event, path, isRestart } = changes[0] as Change;
     // The step may have left no record, so the clue has its own node and time.
