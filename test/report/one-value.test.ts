@@ -205,7 +205,7 @@ async function readTerminal(): Promise<Reading[]> {
   const read = readings("compare", "one-rack", inTerminalTables((await answer("compare")).out));
   for (const system of STANDARD_NAMES) {
     const { out } = await answer(`compare --system ${system} --verbose`);
-    const table = await answer(/npx faultline (compare --measurements \S+)/.exec(out)?.[1] ?? "");
+    const table = await answer(/faultline (compare --measurements \S+)/.exec(out)?.[1] ?? "");
     read.push(...readings("compare --system", system, inTerminalChoice(out)));
     read.push(...readings("compare --measurements", system, inTerminalTables(table.out)));
   }
