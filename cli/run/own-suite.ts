@@ -71,6 +71,15 @@ export async function requestOwnSuite(
   };
 }
 
+/**
+ * Builds the request for a built-in suite on users' designs. Its scenarios share the work, and not each of them can see
+ * every violation, so none of them owes a control.
+ */
+export async function requestGeneralSuite(...given: Parameters<typeof requestOwnSuite>): Promise<SuiteRequest> {
+  const request = await requestOwnSuite(...given);
+  return { ...request, modes: request.modes.map((mode) => ({ ...mode, ledger: undefined })) };
+}
+
 /** A scenario that suites run on at least this many designs counts as general: it suits any design. */
 const GENERAL = 3;
 

@@ -16,7 +16,7 @@ import { parseSeconds } from "../shell/duration.ts";
 import { scenarioHash } from "../../loading/load-scenario.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
-import { generalEntries, requestMode, requestOwnSuite } from "./own-suite.ts";
+import { generalEntries, requestGeneralSuite, requestMode, requestOwnSuite } from "./own-suite.ts";
 import { parseShard } from "./shard.ts";
 import { sweepModes } from "./sweep-modes.ts";
 import { sourcesOf } from "../../loading/sources.ts";
@@ -215,7 +215,7 @@ async function requestNamed(
   const general: OwnEntry[] = [];
   if (isOwn) for (const topology of chosen) general.push(...(await generalEntries(suite, topology, note)));
   const request = isOwn
-    ? await requestOwnSuite(suite.name, general, options, shard)
+    ? await requestGeneralSuite(suite.name, general, options, shard)
     : requestSuite(suite, options, shard, chosen);
   return { ...request, modes: [...request.modes, ...(await sweepModes(suite, chosen))] };
 }
