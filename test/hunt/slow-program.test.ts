@@ -45,6 +45,7 @@ async function huntStore(parts: StoreParts, runs: number) {
   let total = 0;
   const design = createSlowStore(parts, () => total++);
   const totals: number[] = [];
+  const controls: unknown[] = [];
   const request: HuntRequest = {
     design,
     word: join(folder, "design.mjs"),
@@ -54,22 +55,33 @@ async function huntStore(parts: StoreParts, runs: number) {
     cases: folder,
     workers: 1,
     run: runOnThisThread(design),
-    onCounted: () => void totals.push(total),
+    onCounted(attempt) {
+      totals.push(total);
+      controls.push(attempt.controls);
+    },
   };
   const outcome = await huntDesign(request);
-  return { outcome, totals, total };
+  return { outcome, totals, total, firstControls: controls[0] };
 }
 
 test(
   "a slow program is surveyed once, and after its checklist it is told how long to hunt",
   { tags: ["long"] },
   async () => {
-    const { outcome, totals } = await huntStore({}, 3);
-    // The surveys of the storage, the phases and the traffic, and the first run with its repetition.
-    expect(totals[0]).toBe(5);
+    const { outcome, totals, firstControls } = await huntStore({}, 3);
+    // The surveys of the storage, the phases and the traffic, and the first run with its repetition and its control.
+    expect(totals[0]).toBe(6);
+    expect(firstControls).toContainEqual(expect.objectContaining({ name: "lost-write" }));
+    const afterChecklist = {
+      ...outcome,
+      verdict: "nothing-found",
+      problems: [],
+      ledger: [],
+      checklistSeconds: undefined,
+    };
     const print = (search: HuntRequest["search"]): string => {
       const out = textTerminal();
-      printHunt(out, { ...outcome, checklistSeconds: undefined, request: { ...outcome.request, search } });
+      printHunt(out, { ...afterChecklist, request: { ...outcome.request, search } });
       return out.text;
     };
     const longer = saying("hunt-next-longer", { runs: saying("count-run", { count: 3 }) });

@@ -38,7 +38,8 @@ test(
     const folder = folderWith({ "design.mjs": ADAPTER, "store.cjs": storeSource() });
     const file = join(folder, "progress.hunt");
     const night = async (seed: number) => {
-      const options = `--seed ${seed} --runs 2 --tries 0 --workers 1 --cases ${folder}/cases --resume ${file} --json`;
+      // A part makes exactly its runs, whereas a whole hunt adds those of the basic kinds of failures.
+      const options = `--shard 1/1 --seed ${seed} --runs 2 --tries 0 --workers 1 --cases ${folder}/cases --resume ${file} --json`;
       const { out, err } = await faultline(`hunt ${folder}/design.mjs ${options}`);
       const { tried } = sumChecklist((JSON.parse(out) as { checklist: ChecklistResult }).checklist);
       return { tried, known: Object.keys(readState(file).items).length, err };
@@ -60,10 +61,13 @@ test(
     const folder = folderWith({});
     const command = `hunt ${VOLATILE} --tries 0 --workers 1 --resume ${folder}/progress.hunt --cases ${folder}/cases`;
     expect((await answer(`${command} --seed 1 --runs 50`)).code).toBe(1);
-    const known: unknown = JSON.parse(
-      (await answer(`${command} --seed 1 --runs 1 --known ${folder}/cases --json`)).out,
-    );
-    expect(known).toMatchObject({ findings: [], knownRuns: 1 });
+    const known = JSON.parse((await answer(`${command} --seed 1 --runs 1 --known ${folder}/cases --json`)).out) as {
+      findings: unknown[];
+      knownRuns: number;
+    };
+    expect(known.findings).toEqual([]);
+    // The runs that the hunt adds for the basic kinds of failures meet the known finding too.
+    expect(known.knownRuns).toBeGreaterThanOrEqual(1);
     expect((await answer(`${command} --seed 1 --runs 1`)).code).toBe(1);
   },
 );

@@ -39,7 +39,7 @@ test(
     writeFileSync(`${folder}/store.conf`, "two");
     expect(await faultline(`${run} --shard 1/2 --resume ${folder}/r.run`)).toMatchObject({
       code: 254,
-      err: expect.stringContaining("(files)") as string,
+      err: expect.stringContaining("store.conf)") as string,
     });
     await faultline(`${run} --shard 2/2 --blob ${folder}/2.blob`);
     expect((await faultline(`merge ${folder}/1.blob ${folder}/2.blob`)).err).toMatch(saying("merge-source-differs"));
