@@ -162,7 +162,7 @@ function filesFor(
   const designPurpose = program === undefined ? "init-design" : DESIGN_PURPOSES[program.subject ?? "server"];
   const workflow = fillWorkflow(addChecks(template("workflow.yml"), language), project);
   return [
-    ...(program?.files ?? []).map(({ name, purpose, from = "" }) => ({
+    ...(program?.files ?? []).map(({ name, purpose, from }) => ({
       path: join(project.folder, name),
       content: template(from + name),
       purpose,

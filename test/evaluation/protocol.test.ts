@@ -35,7 +35,9 @@ describe("with five machines at growing distances from the leader", () => {
   const names = ["a", "b", "c", "d", "e"];
   const tripsFrom = (place: number) =>
     Object.fromEntries(names.slice(place + 1).map((name, gap) => [name, `${(gap + 1) * STEP}ns`]));
-  const sites = names.map((name, place) => [name, { machines: 1, clients: Number(place === 0), to: tripsFrom(place) }]);
+  const sites = names.map(
+    (name, place) => [name, { machines: 1, clients: Number(place === 0), to: tripsFrom(place) }] as const,
+  );
   // A wait for the shared disk or for the service takes more steps than any quorum.
   const system = systemWith({
     sites: Object.fromEntries(sites),
@@ -48,7 +50,7 @@ describe("with five machines at growing distances from the leader", () => {
   test.for(DESIGNS)("the writes and reads of $id wait for what its protocol states", async (topology) => {
     const { storage, writeQuorum, reads } = protocolOn(topology, system);
     const { writeP50, readP50 } = await runExperiment("rest", topology, system);
-    const [write, read] = [writeP50, readP50].map((time) => Math.round(Number(time) / STEP));
+    const [write = NaN, read] = [writeP50, readP50].map((time) => Math.round(Number(time) / STEP));
     const nodes = replicasOf(topology, system) + 1;
     const awaited = write >= 60 ? "object-store" : write >= 6 ? "shared-disk" : write + 1;
     expect(awaited).toBe(storage === "own-disks" || storage === "backup" ? countQuorum(writeQuorum, nodes) : storage);

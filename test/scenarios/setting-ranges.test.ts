@@ -46,8 +46,8 @@ function withDependents(all: readonly Parameter[], { name, above }: Parameter, v
   const settings = { [name]: value };
   const below = all.find((each) => each.name === above?.setting);
   if (below !== undefined) {
-    settings[below.name] = Math.min(Number(below.usual), below.min);
-    settings[name] = Math.max(value, below.min + 1);
+    settings[below.name] = Math.min(Number(below.usual), below.min!);
+    settings[name] = Math.max(value, below.min! + 1);
   }
   for (const other of all.filter((each) => each.above?.setting === name)) {
     settings[other.name] = Math.max(Number(other.usual), value * (other.above.factor ?? 1) + 1);

@@ -96,7 +96,7 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
 
 /** Returns the fields of facts that name a node, although lanes and plain names would overlook them. */
 function listUnknownMachineFields(facts: readonly Fact[], { topology, plan }: TracedRun): string[] {
-  const { nodes } = topology.place(plan.cluster);
+  const nodes: unknown[] = topology.place(plan.cluster).nodes.map(({ name }) => name);
   return facts.flatMap(listParts).flatMap((part) =>
     Object.entries(part)
       .filter(([name, value]) => !MACHINE_FIELDS.has(name) && [value].flat().some((each) => nodes.includes(each)))

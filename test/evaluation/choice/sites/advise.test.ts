@@ -206,6 +206,6 @@ test.each([
 ])("with %i machines at each of three sites, the throughput of %s follows the copies", (machines, design, rate) => {
   const sites = { a: { machines, clients: 1 }, b: { machines }, c: { machines } };
   const { measurements, choice } = advised({ sites, roundTrip: { "node-node": "1.2ms" } });
-  const { topology } = choice.standings.find((each) => each.topology.id === design);
+  const { topology } = choice.standings.find((each) => each.topology.id === design)!;
   expect(Math.abs(figureOf("highest-rate", topology, measurements).value / rate - 1)).toBeLessThan(0.2);
 });
