@@ -94,12 +94,16 @@ export async function expectTrueTo(story: Story, traced: TracedRun): Promise<voi
   expect(listUnknownMachineFields(facts, traced)).toEqual([]);
 }
 
-/** Returns the fields of facts that name a node, although lanes and plain names would overlook them. */
+/**
+ * Returns the fields of facts that name a node, although lanes and plain names would overlook them. A role is left out,
+ * because the nodes of a shared disk are named after their first roles.
+ */
 function listUnknownMachineFields(facts: readonly Fact[], { topology, plan }: TracedRun): string[] {
   const nodes: unknown[] = topology.place(plan.cluster).nodes.map(({ name }) => name);
   return facts.flatMap(listParts).flatMap((part) =>
     Object.entries(part)
-      .filter(([name, value]) => !MACHINE_FIELDS.has(name) && [value].flat().some((each) => nodes.includes(each)))
+      .filter(([name]) => !MACHINE_FIELDS.has(name) && name !== "role")
+      .filter(([, value]) => [value].flat().some((each) => nodes.includes(each)))
       .map(([name]) => `${part.kind}.${name}`),
   );
 }
