@@ -13,7 +13,7 @@ import { NodeDrain } from "../host/nodejs/drain.ts";
 import { fullLoad, LOAD_CLIENTS, type Load } from "../runs/load/load.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn } from "../runs/run.ts";
-import { topologies } from "../scenarios/catalogue.ts";
+import { topologies } from "../topologies/families.ts";
 import { processorSeconds } from "./measure.ts";
 import { refuse } from "./options.ts";
 

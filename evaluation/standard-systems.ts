@@ -1,5 +1,5 @@
 import { MICROSECOND, MILLISECOND, type Duration } from "../host/time.ts";
-import { topologies } from "../scenarios/catalogue.ts";
+import { topologies } from "../topologies/families.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { DEFAULT_SYSTEM, type System, hasServicesFor } from "./system.ts";
 import { usualTimeoutOf } from "./timeouts.ts";

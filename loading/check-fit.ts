@@ -8,7 +8,7 @@ import { shapeProblems } from "../runs/plans/plan-schema.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import { firstPlans } from "../runs/plans/scenario-fit.ts";
 import { missingOperations } from "../runs/plans/supported-operations.ts";
-import { topologies } from "../scenarios/catalogue.ts";
+import { topologies } from "../topologies/families.ts";
 import { NODES } from "../topologies/definition/placement.ts";
 import { findSettingProblem, withPinned } from "../topologies/definition/settings.ts";
 import type { Topology } from "../topologies/definition/topology.ts";

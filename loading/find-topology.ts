@@ -1,6 +1,7 @@
 import { existsSync, realpathSync } from "node:fs";
 import { suggestTemplate } from "../programs/server/installed/known-servers.ts";
-import { topologies, topologyNamed } from "../scenarios/catalogue.ts";
+import { topologyNamed } from "../scenarios/catalogue.ts";
+import { topologies } from "../topologies/families.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { VariantError } from "../scenarios/definition/parameters.ts";
 import { didYouMean, oneOf } from "../terminal/arguments.ts";

@@ -1,14 +1,13 @@
 import type { OwedRow } from "../runs/results/named-rows.ts";
 import type { Scenario } from "../runs/scenario.ts";
-import { topologies } from "../scenarios/catalogue.ts";
-import { modeOf } from "../topologies/definition/family.ts";
+import { findFamily, topologies } from "../topologies/families.ts";
 import { toleratesKind, type FaultKind } from "../topologies/definition/fault-model.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { withoutChanges } from "../topologies/definition/variant-name.ts";
 
 /** The project's own tests show that the built-in scenarios catch their controls on the built-in designs. */
 export function needsControls({ id }: Topology): boolean {
-  return !topologies.has(modeOf(withoutChanges(id)));
+  return findFamily(withoutChanges(id)) === undefined;
 }
 
 /**

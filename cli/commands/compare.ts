@@ -10,7 +10,7 @@ import { DEFAULT_SYSTEM, type System } from "../../evaluation/system.ts";
 import { SEEDS, listTooLarge, seriesOf } from "../../evaluation/wanted-runs.ts";
 import { designRows, type DesignRow } from "../../report/designs/design-rows.ts";
 import { isOwnOrVariant } from "../../topologies/definition/family.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { BUDGET_OPTION, readBudget } from "../compare/budget-option.ts";
 import { compareSystem } from "../compare/compare-system.ts";
 import { measureInto, type MeasuringRequest } from "../compare/measure-designs.ts";

@@ -7,7 +7,7 @@ import { suiteSummary } from "../../messages/suites.ts";
 import type { Expectation } from "../../runs/scenario.ts";
 import { modesOf, type Suite } from "../../runs/suite.ts";
 import { suggestTemplate } from "../../programs/server/installed/known-servers.ts";
-import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { fittedScenarios } from "../../scenarios/fitted.ts";
 import { HAZARD_HUNTS, HAZARDS } from "../../scenarios/hazards/all.ts";
 import { suites } from "../../scenarios/suites/suites.ts";
@@ -26,7 +26,7 @@ import { loadTopology } from "../../loading/load-topology.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { withoutChanges } from "../../topologies/definition/variant-name.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { CAREFUL_DESIGNS, familyOf } from "../../topologies/families.ts";
+import { CAREFUL_DESIGNS, familyOf, topologies } from "../../topologies/families.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
 const SCHEMA = "faultline-list/1";

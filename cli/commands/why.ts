@@ -7,7 +7,7 @@ import { STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
 import { designRows } from "../../report/designs/design-rows.ts";
 import { buildHazardTable } from "../../report/hazard-table.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { comparison } from "../../scenarios/suites/comparison-suite.ts";
 import { expandDesignName, SHORT_NAMES } from "../../scenarios/definition/short-names.ts";
 import { isOwnDesign, isOwnOrVariant } from "../../topologies/definition/family.ts";

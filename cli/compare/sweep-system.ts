@@ -6,14 +6,13 @@ import type { System } from "../../evaluation/system.ts";
 import { reasonText } from "../../report/choice/reason.ts";
 import { clusterOf } from "../../evaluation/deployment.ts";
 import { describeSettingProblem } from "../../explain/describe-setting.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
 import { parametersOf } from "../../scenarios/definition/parameters.ts";
 import { findSettingProblem } from "../../topologies/definition/settings.ts";
 import type { ClusterSettings, Topology } from "../../topologies/definition/topology.ts";
 import { didYouMean } from "../../terminal/arguments.ts";
 import { fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { familyOf, topologies } from "../../topologies/families.ts";
 
 /** The number of values at which a sweep begins. */
 const POINTS = 5;

@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { coveredBy } from "../../scenarios/claims/entries-for.ts";
 import { ledger } from "../../scenarios/claims/ledger.ts";
 import { modesOf, type Shard, type Suite } from "../../runs/suite.ts";

@@ -1,6 +1,7 @@
 /** What a mode guarantees and assumes. Its guarantees are the promises that hunts test, within its fault model. */
 
 import type { Duration } from "../../host/time.ts";
+import { countTolerated } from "../../topologies/definition/fault-model.ts";
 import { protocolOf } from "../../topologies/definition/protocol.ts";
 import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
@@ -70,7 +71,7 @@ export function durabilityOf(
   { promises, faultModel }: Topology,
   failures: readonly FailureKind[],
 ): Guarantees["durability"] {
-  if (failures.includes("disk") && (faultModel.within.get("wipe") ?? 0) === 0) return "one-copy";
+  if (failures.includes("disk") && countTolerated(faultModel, "wipe", Infinity) === 0) return "one-copy";
   const keeps = promises.some((promise) => promise.property === "durable" && promise.except === undefined);
   return keeps ? "keeps-writes" : "loses-tail";
 }

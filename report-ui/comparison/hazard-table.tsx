@@ -14,7 +14,7 @@ import {
   type HazardTable as Table,
 } from "../../report/hazard-table.ts";
 import { columnGroups, hazardSummary } from "../../report/hazard-text.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import type { SystemName } from "../decision/question.ts";
 import { usePage, type Page } from "../shell/page.ts";

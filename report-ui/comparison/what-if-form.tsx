@@ -4,7 +4,7 @@ import type { Message } from "../../host/text/message.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { checkedMessage } from "../../messages/english.ts";
 import type { HazardRow } from "../../report/hazard-table.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import {
   offerParameters,
   readChanges,

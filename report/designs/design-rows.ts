@@ -14,7 +14,8 @@ import { designsIn, findExhausted, type Measurements } from "../../evaluation/sa
 import { outlinedDesign } from "../../evaluation/saved/outline.ts";
 import { FAILURE_KINDS, type FailureKind, type System } from "../../evaluation/system.ts";
 import { lacksThroughput } from "../../evaluation/wanted-runs.ts";
-import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { primaryCrash } from "../../scenarios/hazards/primary-reads.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 

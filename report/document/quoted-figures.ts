@@ -1,13 +1,12 @@
 import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import { MECHANISMS, type FamilyWithMechanisms, type Mechanism } from "../../scenarios/bugs/mechanisms.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
 import type { SystemName } from "../../scenarios/claims/compared.ts";
 import { promiseText } from "../designs/design-facts.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { QUOTED, shippedFigure } from "./shipped-figures.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { familyOf, topologies } from "../../topologies/families.ts";
 
 /** The short names by which messages refer to designs and systems. */
 const DESIGNS: Readonly<Record<string, string>> = {

@@ -11,7 +11,7 @@ import type { Setting } from "../../evaluation/timeouts.ts";
 import { MINUTE } from "../../host/time.ts";
 import { figuresAsRuns } from "../../runs/metrics/figures-as-runs.ts";
 import { COMPARED_FIGURES, type RunsOfMode } from "../../runs/metrics/measure.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { baselineOf } from "../../scenarios/claims/claim.ts";
 import { FIGURES, type SystemName } from "../../scenarios/claims/compared.ts";
 import { flipsOf, type VariedFigures } from "../../scenarios/claims/cost-dependence.ts";

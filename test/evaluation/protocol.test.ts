@@ -5,7 +5,8 @@ import { machinesOf, protocolOn, replicasOf } from "../../evaluation/deployment.
 import type { System } from "../../evaluation/system.ts";
 import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
 import { MILLISECOND, SECOND } from "../../host/time.ts";
-import { topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { countQuorum } from "../../topologies/definition/protocol.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { runExperiment } from "./support/run-experiment.ts";

@@ -5,7 +5,7 @@ import { huntSchedule } from "../../hunt/schedule.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { simulatePlan } from "../../runs/simulate-plan.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 
 /** A default hunt makes more runs than this, even of the slowest design. */

@@ -2,7 +2,8 @@ import { describe, expect, test } from "vitest";
 import { models } from "../../checkers/catalogue.ts";
 import { modelSummary, scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
 import { suiteSummary } from "../../messages/suites.ts";
-import { scenarios, topologies } from "../../scenarios/catalogue.ts";
+import { scenarios } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { suites } from "../../scenarios/suites/suites.ts";
 
 const CHINESE = /\p{Script=Han}/u;

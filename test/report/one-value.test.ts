@@ -27,7 +27,7 @@ import { fullName } from "../../messages/design-names.ts";
 import { HAZARD_FIGURES } from "../../report/hazard-table.ts";
 import type { MessageId } from "../../messages/english.ts";
 import { render } from "../../messages/render.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { COMPARED_MODES } from "../../scenarios/suites/comparison-suite.ts";
 import { readLessons } from "../../tooling/build-page.js";
 import { answer } from "../cli/support/faultline.ts";

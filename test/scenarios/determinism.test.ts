@@ -1,7 +1,8 @@
 import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import { beforeAll, expect, test } from "vitest";
 import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { scenarios, scenariosOfDesigns, topologies } from "../../scenarios/catalogue.ts";
+import { scenarios, scenariosOfDesigns } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import { firstDivergence } from "../../sim/divergence.ts";

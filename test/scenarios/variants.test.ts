@@ -3,7 +3,8 @@ import { MILLISECOND, SECOND } from "../../host/time.ts";
 import { fitToDesign } from "../../runs/fit-to-design.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { buggyTopologies } from "../../scenarios/bugs/catalogue.ts";
-import { scenarios, topologies, topologyNamed } from "../../scenarios/catalogue.ts";
+import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 import {
   offerParameters,
   parametersOf,

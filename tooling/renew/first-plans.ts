@@ -4,7 +4,7 @@ import { STANDARD_SYSTEMS, type StandardSystem } from "../../evaluation/standard
 import type { System } from "../../evaluation/system.ts";
 import { seriesOf } from "../../evaluation/wanted-runs.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
+import { topologies } from "../../topologies/families.ts";
 
 /**
  * Returns a system, and the plans with which today's sources would measure the first seed of designs on it.

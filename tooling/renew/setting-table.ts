@@ -1,7 +1,6 @@
 import { describeAllowed } from "../../explain/describe-setting.ts";
-import { topologies } from "../../scenarios/catalogue.ts";
 import { offerParameters, writeValue } from "../../scenarios/definition/parameters.ts";
-import { familyOf } from "../../topologies/families.ts";
+import { familyOf, topologies } from "../../topologies/families.ts";
 
 /** Returns a table in Markdown of the settings that an operator would choose. Switches have `faultline list`. */
 export function tabulateSettings(): string {

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { topologies, topologyNamed } from "../../../scenarios/catalogue.ts";
+import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import { VariantError } from "../../../scenarios/definition/parameters.ts";
 import { findTopology } from "../../../loading/find-topology.ts";
 import { isOwnDesign } from "../../../topologies/definition/family.ts";
@@ -12,7 +12,7 @@ import { Repository, type Commit } from "../../project/repository.ts";
 import { sourceOf, type Source } from "./source.ts";
 import { expandDesignName, SHORT_NAMES } from "../../../scenarios/definition/short-names.ts";
 import { withoutChanges } from "../../../topologies/definition/variant-name.ts";
-import { FAMILIES } from "../../../topologies/families.ts";
+import { FAMILIES, topologies } from "../../../topologies/families.ts";
 
 /** What `--against` names. */
 export type Twin =

@@ -11,7 +11,7 @@ import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
 import { languages, say } from "../../../messages/render.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { answer, faultline, withoutColours } from "../support/faultline.ts";
 

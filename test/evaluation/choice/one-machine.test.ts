@@ -7,7 +7,7 @@ import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { MAIN_DESIGNS } from "../../../evaluation/standard-systems.ts";
 import { seriesOf } from "../../../evaluation/wanted-runs.ts";
 import { SECOND } from "../../../host/time.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 
 const ALONE = SHIPPED["one-machine"];
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { earlyAnswers } from "../../../scenarios/raft/early-answers.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { firstRun } from "../../explain/story/told.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";

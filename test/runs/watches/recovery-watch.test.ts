@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
 import { runQuickly } from "../../../hunt/plan-runner.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { Course } from "../../../scenarios/checklist/course.ts";
 import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
 import { NamedStream } from "../../../sim/random.ts";

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { measureTitle, claimStatement } from "../../../report/describe-claim.ts";
 import { english, isMessageId } from "../../../messages/english.ts";
-import { scenarios, topologies } from "../../../scenarios/catalogue.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { baselineOf, isCompared, OUTCOMES } from "../../../scenarios/claims/claim.ts";
 import { observationName, type RecordedClaims } from "../../../scenarios/claims/expected-outcomes.ts";
 import recorded from "../../../scenarios/claims/outcomes.json" with { type: "json" };

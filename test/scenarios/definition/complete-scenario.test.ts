@@ -3,7 +3,7 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { planProblems } from "../../../runs/plans/plan-schema.ts";
 import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
 import { compactionRace } from "../../../scenarios/shared-disk/compaction-race.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { FAULTS } from "../../../runs/faults/fault-table.ts";
 import { SECOND } from "../../../host/time.ts";
 import type { FaultKind } from "../../../topologies/definition/fault-model.ts";

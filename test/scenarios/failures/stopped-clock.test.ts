@@ -3,7 +3,7 @@ import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { SECOND } from "../../../host/time.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { withLeases } from "../../../topologies/definition/fault-model.ts";
 import { planOf, told, withOwnTimeout } from "../../explain/story/told.ts";

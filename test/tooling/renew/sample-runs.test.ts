@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { digestReport, listSamplePlans } from "../../../tooling/renew/sample-runs.ts";
 

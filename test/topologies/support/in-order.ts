@@ -1,4 +1,4 @@
-import { topologies } from "../../../scenarios/catalogue.ts";
+import { topologies } from "../../../topologies/families.ts";
 
 /**
  * All topologies in which a single client that waits for each answer reads its own writes if nothing fails. The

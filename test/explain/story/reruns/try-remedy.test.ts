@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../../host/nodejs/drain.ts";
 import { HARMS, type Harm } from "../../../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../../../runs/plans/plan.ts";
-import { topologies } from "../../../../scenarios/catalogue.ts";
+import { topologies } from "../../../../topologies/families.ts";
 import { keptCases } from "../../../../scenarios/suites/kept-cases.ts";
 import { repairsFor } from "../../../../scenarios/remedies.ts";
 import { runPlan } from "../../../../scenarios/definition/run-plan.ts";

@@ -4,7 +4,7 @@ import { runQuickly, thisThread } from "../../../../hunt/plan-runner.ts";
 import { isEvent } from "../../../../runs/events.ts";
 import type { StrikeReport } from "../../../../runs/faults/fault-report.ts";
 import { parsePlan } from "../../../../runs/plans/plan-schema.ts";
-import { topologies } from "../../../../scenarios/catalogue.ts";
+import { topologies } from "../../../../topologies/families.ts";
 import { Course } from "../../../../scenarios/checklist/course.ts";
 import type { Item, Subject } from "../../../../scenarios/checklist/item.ts";
 import { listCatchUpItems } from "../../../../scenarios/checklist/replication/catch-up-items.ts";
