@@ -45,8 +45,8 @@ export class ClientLocks {
   }
 
   async unlock(lock: ClientLock, caller: Caller): Promise<void> {
-    if (!this.held.delete(lock)) return;
     lock.held = false;
+    if (!this.held.delete(lock)) return;
     await this.client.ask({ kind: "unlock", inode: lock.inode, owner: lock.owner }, caller);
   }
 
@@ -104,9 +104,9 @@ export class ClientLocks {
     if (code !== undefined || grace) this.lose(lock);
   }
 
+  /** Linux sends the holder no notice, so the holder goes on believing that it has the lock; see "Lost locks" in fcntl(2). */
   private lose(lock: ClientLock): void {
     if (!this.held.delete(lock)) return;
-    lock.held = false;
     this.client.trace({ kind: "lock-lost", path: lock.path });
   }
 }

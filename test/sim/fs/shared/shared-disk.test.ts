@@ -647,9 +647,12 @@ describe("locks on a shared disk", () => {
     const both = new Shared();
     const seen: string[] = [];
     both.node("holder", async (fs, host) => {
-      const lock = await fs.lock("/LOCK");
+      await fs.lock("/LOCK");
       await until(host, 200);
-      seen.push(`still held: ${lock.held}`);
+    });
+    both.node("other", async (fs, host) => {
+      await until(host, 190);
+      seen.push(await codeOf(fs.lock("/LOCK").then((lock) => lock.release())));
     });
     both.at(10, () => {
       both.disk.crashServer();
@@ -658,7 +661,7 @@ describe("locks on a shared disk", () => {
     });
     both.at(70, () => (both.carrier.rule = () => 1));
     await both.run();
-    expect(seen).toEqual(["still held: false"]);
+    expect(seen).toEqual(["ok"]);
 
     const idle = new Shared();
     idle.node("a", async (fs, host) => {
@@ -671,7 +674,7 @@ describe("locks on a shared disk", () => {
     await idle.run();
   });
 
-  it("can be taken when the lease of a silent holder expires, and the holder learns of it", async () => {
+  it("can be taken when the lease of a silent holder expires, and the holder is not told", async () => {
     const both = new Shared({ leaseTime: 10 * SECOND });
     const seen: string[] = [];
     both.node("holder", async (fs, host) => {
@@ -679,7 +682,7 @@ describe("locks on a shared disk", () => {
       await until(host, 30);
       seen.push(`kept ${lock.held}`);
       await until(host, 100);
-      seen.push(`lost ${!lock.held}`);
+      seen.push(`believes ${lock.held}`);
     });
     both.node("other", async (fs, host) => {
       await until(host, 31);
@@ -693,7 +696,7 @@ describe("locks on a shared disk", () => {
       await lock.release();
     });
     await both.run();
-    expect(seen).toEqual(["kept true", "EAGAIN", "lost true", "other true"]);
+    expect(seen).toEqual(["kept true", "EAGAIN", "believes true", "other true"]);
   });
 
   it("never expire without a lease, however long their holder is silent", async () => {
@@ -728,25 +731,26 @@ describe("locks on a shared disk", () => {
       both.carrier.rule = () => 1;
     });
     await both.run();
-    expect(seen).toEqual([false, "ok", "ok"]);
+    expect(seen).toEqual([true, "ok", "ok"]);
   });
 
   it("stay lost after their lease has expired, even if nobody holds them when the holder returns", async () => {
     const both = new Shared({ leaseTime: 10 * SECOND });
-    let isHeld = true;
+    let code = "";
     both.node("holder", async (fs, host) => {
-      const lock = await fs.lock("/LOCK");
+      await fs.lock("/LOCK");
       both.carrier.rule = (from, to) => (from === "holder" || to === "holder" ? 0 : 1);
-      await until(host, 100);
-      isHeld = lock.held;
+      await until(host, 200);
     });
     both.node("other", async (fs, host) => {
       await until(host, 20);
       await (await fs.lock("/LOCK")).release();
       both.carrier.rule = () => 1;
+      await until(host, 100);
+      code = await codeOf(fs.lock("/LOCK").then((lock) => lock.release()));
     });
     await both.run();
-    expect(isHeld).toBe(false);
+    expect(code).toBe("ok");
   });
 
   it("can be lost without notice", async () => {
