@@ -5,6 +5,16 @@ import { resolveSettings, type DeclaredSettings } from "./settings.ts";
 import { protocolOf } from "./protocol.ts";
 import type { ClusterConfig, Topology } from "./topology.ts";
 
+/** Groups of nodes. Commas join the nodes of a group, and spaces separate the groups. */
+export const NODE_GROUPS = {
+  example: "node-1,node-2 node-3",
+  accepts: (value: string): boolean => /^(node-[1-9]\d*([, ](?!$)|$))*$/.test(value),
+};
+
+export function splitGroups(groups: string): string[][] {
+  return groups === "" ? [] : groups.split(" ").map((group) => group.split(","));
+}
+
 /** The settings of a design whose nodes all hold data. */
 export const DATA_MEMBER_SETTINGS = {
   standbys: count(0, "how many nodes after the full members serve reads, but never vote or delay a write", {
@@ -12,7 +22,7 @@ export const DATA_MEMBER_SETTINGS = {
     level: "operator",
   }),
   leaders: words("the preferred leaders, best first; commas join equally good ones", {
-    format: { example: "node-1,node-2 node-3", accepts: (value) => /^(node-[1-9]\d*([, ](?!$)|$))*$/.test(value) },
+    format: NODE_GROUPS,
     level: "operator",
   }),
 };
@@ -41,8 +51,7 @@ export function membersOf(config: ClusterConfig): Members {
 
 /** Returns the preferred leaders in groups of equally good ones, the best group first. @throws SettingError */
 export function leadersOf(config: ClusterConfig): string[][] {
-  const { leaders } = resolveSettings(config, MEMBER_SETTINGS);
-  return leaders === "" ? [] : leaders.split(" ").map((group) => group.split(","));
+  return splitGroups(resolveSettings(config, MEMBER_SETTINGS).leaders);
 }
 
 /** Returns those of some nodes that are most preferred as leaders, in their order. That is all if none is preferred. */

@@ -25,6 +25,8 @@ export interface Setting {
   readonly max?: number;
   /** Another number that this one must exceed. With a `factor`, this one must be at least so many times as large. */
   readonly above?: { readonly setting: string; readonly factor?: number };
+  /** Another timer, to which `tune` and `--sweep` keep this one in proportion. `above` implies that for the shorter timer. */
+  readonly follows?: string;
   /** The valid values of a string. */
   readonly choices?: readonly string[];
   /** The valid strings, if they are too many to list. */

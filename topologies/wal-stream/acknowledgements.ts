@@ -20,14 +20,17 @@ export interface ReplicaProgress {
 export class Acknowledgements {
   /** The names of all replicas that changes may wait for, connected or not. */
   protected readonly configured: readonly string[];
+  /** Those of them at another site than the primary, one of which a semi-synchronous change waits for. */
+  private readonly distant: readonly string[];
   protected readonly point: AcknowledgementPoint;
   private readonly progress = new Map<string, ReplicaProgress>();
   /** Set while the primary runs alone. */
   private publication: Publication | undefined;
   private lastAlone = 0;
 
-  constructor(configured: readonly string[], point: AcknowledgementPoint) {
+  constructor(configured: readonly string[], point: AcknowledgementPoint, site: readonly string[] = []) {
     this.configured = configured;
+    this.distant = configured.filter((node) => !site.includes(node));
     this.point = point;
   }
 
@@ -48,7 +51,7 @@ export class Acknowledgements {
 
   set(node: string, progress: ReplicaProgress): void {
     this.progress.set(node, progress);
-    if (this.configured.includes(node) && this.hasCaughtUp(progress)) this.waitAgain();
+    if (this.distant.includes(node) && this.hasCaughtUp(progress)) this.waitAgain();
   }
 
   /** Ends the time in which the primary runs alone. */
@@ -85,7 +88,7 @@ export class Acknowledgements {
       case "async":
         return Number.POSITIVE_INFINITY;
       case "semi":
-        return this.configured.reduce((max, node) => Math.max(max, this.acknowledged(node)), 0);
+        return this.distant.reduce((max, node) => Math.max(max, this.acknowledged(node)), 0);
       case "full":
         // Wait for every configured replica, not only the connected ones. Otherwise a change could count as replicated
         // everywhere while it is on one disk only.

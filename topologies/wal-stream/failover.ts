@@ -6,7 +6,7 @@ import type { ClusterConfig } from "../definition/topology.ts";
 import { StreamCaller, DISK_FAILED, type ControlAnswer, type NodeStatus } from "./control-protocol.ts";
 import { comparePositions, leaderOf, nextRound } from "./epoch-history.ts";
 import { trace } from "./events.ts";
-import { isWitnessedPair, streamNodesOf } from "./members.ts";
+import { isWitnessedPair, listSite, streamNodesOf } from "./members.ts";
 
 /** How long a node may take to stop its role and make that durable. */
 const COMMAND_TIMEOUT: Duration = 2 * SECOND;
@@ -35,6 +35,7 @@ export interface FailoverRequest {
 export class Failover {
   protected readonly host: Host;
   protected readonly nodes: readonly string[];
+  private readonly config: ClusterConfig;
   private readonly members: Members;
   private readonly isPair: boolean;
   private readonly sync: SyncMode;
@@ -48,6 +49,7 @@ export class Failover {
   constructor(host: Host, config: ClusterConfig, sync: SyncMode, nodes: readonly string[] = streamNodesOf(config)) {
     this.host = host;
     this.nodes = nodes;
+    this.config = config;
     this.members = membersOf(config);
     this.isPair = isWitnessedPair(config, sync);
     this.sync = sync;
@@ -87,7 +89,7 @@ export class Failover {
     const by = `${this.host.name}/${this.host.random("failover").uint32()}`;
     const fenced = await this.fence(round, by);
     const candidates = fenced.filter((status) => this.mayLead(status, request));
-    const needed = this.needed(request);
+    const needed = this.needed(request, candidates);
     if (candidates.length < needed) {
       this.host.recorder?.decided("successor", "missing", { promised: candidates.length, needed });
       throw refusal("too-few-nodes", `${candidates.length} nodes with data have promised; it takes ${needed}`);
@@ -136,16 +138,26 @@ export class Failover {
     throw new OperationError("unknown", "not-copied", `${subject} still uses its former data; check again`);
   }
 
-  /** Returns how many nodes with data must promise, so that one of them has every change acknowledged in this mode. */
-  protected needed({ subject = "", forced = false }: FailoverRequest): number {
+  /**
+   * Returns how many nodes with data must promise, so that one of them has every change acknowledged in this mode.
+   *
+   * @param present the candidates that have answered
+   */
+  protected needed({ subject = "", forced = false }: FailoverRequest, present: readonly NodeStatus[] = []): number {
     const { standbys } = this.members;
     if (forced && (this.isPair || standbys.includes(subject))) return 1;
     // Either node of a pair may have run alone, and only the supervisors know which.
     if (this.isPair) return 2;
-    const length = this.nodes.length - standbys.length;
-    // In semi mode, the primary and one replica have each change, so any set that lacks only one node has it. In full
-    // mode every node has it, and in async mode nothing is promised.
-    return this.sync === "semi" ? Math.max(1, length - 1) : 1;
+    // In full mode every node has each change, and in async mode nothing is promised.
+    if (this.sync !== "semi") return 1;
+    // The primary and a replica at another site have each change, so any set that lacks only nodes of one site has it.
+    const voters = this.nodes.filter((node) => !standbys.includes(node));
+    const missing = voters.filter((node) => !present.some((each) => each.node === node));
+    const site = listSite(this.config, missing[0] ?? "");
+    return Math.max(
+      1,
+      voters.length - (missing.every((node) => site.includes(node)) ? Math.max(1, missing.length) : 1),
+    );
   }
 
   /**
@@ -167,8 +179,8 @@ export class Failover {
       if (status.copying || !status.whole) throw refusal("synchronising", `${subject} does not have all data yet`);
       if (!this.mayLead(status, request)) throw refusal("is-standby", `${subject} is a standby; use promote-anyway`);
     }
-    const usable = seen.filter((each) => this.mayLead(each, request)).length;
-    const needed = this.needed(request);
+    const candidates = seen.filter((each) => this.mayLead(each, request));
+    const [usable, needed] = [candidates.length, this.needed(request, candidates)];
     const isPossible = usable >= needed;
     this.host.recorder?.decided("failover", isPossible ? "admitted" : "refused", {
       nodesWithData: usable,

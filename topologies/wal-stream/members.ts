@@ -1,6 +1,25 @@
-import { leadersOf, membersOf } from "../definition/members.ts";
+import { words } from "../definition/declare.ts";
+import { leadersOf, membersOf, NODE_GROUPS, splitGroups } from "../definition/members.ts";
+import { resolveSettings } from "../definition/settings.ts";
 import type { SyncMode } from "../clients/client-interface.ts";
 import type { ClusterConfig } from "../definition/topology.ts";
+
+export const SITE_SETTINGS = {
+  sites: words("nodes that share a site, joined by commas; a write then waits for a replica at another site", {
+    format: NODE_GROUPS,
+  }),
+};
+
+/**
+ * Returns the nodes at the site of a node, including itself. A node that the setting does not list has a site of its own.
+ * So has each node if one site has all full members, because no other site could acknowledge a write.
+ *
+ * @throws SettingError
+ */
+export function listSite(config: ClusterConfig, node: string): string[] {
+  const site = splitGroups(resolveSettings(config, SITE_SETTINGS).sites).find((group) => group.includes(node));
+  return site === undefined || membersOf(config).full.every((each) => site.includes(each)) ? [node] : site;
+}
 
 /** Returns the nodes that hold data, in the order that numbers their epochs. The first one founds the cluster. */
 export function streamNodesOf(config: ClusterConfig): string[] {

@@ -15,6 +15,8 @@ export interface NodeContext {
   readonly nodes: readonly string[];
   /** Those of them that no change waits for, and that only a person promotes. */
   readonly standbys: readonly string[];
+  /** The nodes at this node's site. Their acknowledgements alone make no change semi-synchronous. */
+  readonly site: readonly string[];
   readonly metadata: MetadataFile;
   readonly frames: FrameWriter;
   /** Whether this node holds the lease for an epoch right now. Undefined in a mode without leases. */

@@ -51,7 +51,8 @@ export const quorumsAreReal: StepInvariant = {
       const { acknowledgements, context, epoch } = primary;
       if (sync === "async" || place <= acknowledgements.aloneUpTo) return undefined;
       const { name: host } = context.host;
-      const replicas = context.nodes.filter((node) => node !== host && !context.standbys.includes(node));
+      const own = sync === "semi" ? context.site : [host];
+      const replicas = context.nodes.filter((node) => !own.includes(node) && !context.standbys.includes(node));
       const without = replicas.filter((node) => (confirmed.get(primary)?.get(node) ?? 0) < place);
       if (without.length === 0 || (sync === "semi" && without.length < replicas.length)) return undefined;
       return { kind: "invariant-not-replicated", host, other: without[0], epoch, place, sync };

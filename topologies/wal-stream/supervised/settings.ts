@@ -15,7 +15,10 @@ export const SUPERVISOR_SETTINGS = {
     min: 10 * MILLISECOND,
     level: "operator",
   }),
-  leasePatience: duration(10 * SECOND, "how long a node tries to reach the lease store", { level: "operator" }),
+  leasePatience: duration(10 * SECOND, "how long a node tries to reach the lease store", {
+    follows: "leaseTerm",
+    level: "operator",
+  }),
 };
 
 export type SupervisorSettings = Readonly<SettingValues<typeof SUPERVISOR_SETTINGS>>;

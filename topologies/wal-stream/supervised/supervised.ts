@@ -11,7 +11,7 @@ import { complexityOf } from "../checks/complexity.ts";
 import { walStreamSettingsOf, type ModeSettings } from "../settings.ts";
 import { walStream, walStreamAsync, walStreamSemi } from "../wal-stream.ts";
 import { failoversHaveLease, leaseEndsPrimary, leaseIsRenewed, primaryLease } from "../checks/supervisor-invariants.ts";
-import { isWitnessedPair } from "../members.ts";
+import { isWitnessedPair, listSite } from "../members.ts";
 import { SupervisedNode } from "./node.ts";
 import type { SupervisorParts } from "./parts.ts";
 import { SUPERVISOR_SETTINGS, supervisorSettingsOf } from "./settings.ts";
@@ -49,6 +49,10 @@ function takeoverOf(config: ClusterConfig, settings: ModeSettings): Duration | u
   if (walStreamSettingsOf(config, settings).sync === "full") return undefined;
   const { full, witnesses } = membersOf(config);
   if (full.length < 2 || full.length + witnesses.length < 3) return undefined;
+  // Nor can a change do without the only node at another site.
+  const waitsForOne = (site: readonly string[]): boolean =>
+    site.length > 1 && full.filter((node) => !site.includes(node)).length < 2;
+  if (full.some((node) => waitsForOne(listSite(config, node)))) return undefined;
   const { leaseTerm, leaseInterval } = supervisorSettingsOf(config);
   return leaseTerm + leaseInterval + FAILOVER;
 }
