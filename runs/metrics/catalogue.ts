@@ -10,6 +10,7 @@ import { scans } from "./scans.ts";
 import { shardChanges } from "./shard-changes.ts";
 import { sharedFiles } from "./shared-files.ts";
 import { staleness } from "./staleness.ts";
+import { takeovers } from "./takeovers.ts";
 import { traced } from "./traced.ts";
 import { upgrades } from "./upgrades.ts";
 
@@ -20,6 +21,7 @@ export const METRIC_GROUPS: readonly MetricGroup[] = [
   answers,
   availability,
   returnOfWrites,
+  takeovers,
   staleness,
   scans,
   sharedFiles,
@@ -35,7 +37,7 @@ export const METRIC_GROUPS: readonly MetricGroup[] = [
  * The groups that say how the operations of a run were answered, what was lost, and at what cost: all that compares
  * designs.
  */
-export const ANSWERS: readonly MetricGroup[] = [latency, load, returnOfWrites, staleness, durability, costs];
+export const ANSWERS: readonly MetricGroup[] = [latency, load, returnOfWrites, takeovers, staleness, durability, costs];
 
 /** Every metric, by name; families by the name that ends in "/". */
 const metrics: ReadonlyMap<string, Metric> = new Map(
