@@ -21,7 +21,7 @@ export const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", 
 
 /** All other commands, which the help only names. */
 const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [
-  ["help-group-comparing", ["compare", "why", "claims"]],
+  ["help-group-comparing", ["compare", "tune", "why", "claims"]],
   ["help-group-debugging", ["shrink", "cause"]],
   ["help-group-reports", ["report", "ui", "merge", "diff"]],
   ["help-group-servers", ["build"]],

@@ -74,8 +74,14 @@ function usableMachinesOf(topology: Topology, system: System): Pick<System["mach
 }
 
 /** Whether a design moves its leaders to the preferred site. Shards spread theirs, unless the system names a site. */
-export function movesLeaders(topology: Topology, { leader }: System): boolean {
-  return memberUseOf(topology).prefersLeaders && (leader !== undefined || !isSharded(topology));
+export function movesLeaders(topology: Topology, { leader, neverLeader }: System): boolean {
+  return memberUseOf(topology).prefersLeaders && ((leader ?? neverLeader) !== undefined || !isSharded(topology));
+}
+
+/** Whether a design that waits for one replica can be told to wait for one at another site. */
+function honoursSites(topology: Topology): boolean {
+  const { memberSettings, writeQuorum } = protocolOf(topology);
+  return memberSettings && writeQuorum === "two" && "sites" in (topology.settings ?? {});
 }
 
 /** Returns the settings that tell a design what its nodes are at the sites. */
@@ -87,7 +93,10 @@ function memberSettingsOf(topology: Topology, system: System, replicas: number):
   const votersAt = (site: string): string[] =>
     names.filter((_, place) => members[place]?.site === site && members[place].role === "voter");
   const leaders = leaderSitesOf(system).map((site) => votersAt(site).join(","));
+  const groups = system.sites.map(({ name }) => votersAt(name)).filter(({ length }) => length > 1);
+  const spansSites = system.acknowledge !== undefined && groups.length > 0 && honoursSites(topology);
   return {
+    ...(spansSites ? { sites: groups.map((group) => group.join(",")).join(" ") } : {}),
     ...(countOf("standby") > 0 ? { standbys: countOf("standby") } : {}),
     ...(countOf("witness") > 0 ? { witnesses: countOf("witness") } : {}),
     ...(movesLeaders(topology, system) ? { leaders: leaders.filter((group) => group !== "").join(" ") } : {}),

@@ -20,7 +20,7 @@ export interface Conditions {
   readonly topology: Topology;
   readonly size: Size;
   readonly seed: number;
-  /** Changes to the design's settings, such as `electionTicks`. */
+  /** Settings that replace those of the system, but not those in the name of a variant. */
   readonly settings?: ClusterSettings | undefined;
 }
 

@@ -7,6 +7,7 @@
  *     EXPERIMENTS.load.values(metrics, conditions); // { writeP50: 212_000, ... }
  */
 
+import { disturbances } from "./disturbances.ts";
 import { failureExperiment } from "./failures.ts";
 import { atRest, replicaAge, throughput, underLoad } from "./performance.ts";
 import { withRealPrograms } from "./real-outage.ts";
@@ -14,6 +15,7 @@ import { siteLoss } from "./site-loss.ts";
 import { FAILURE_KINDS, type FailureKind } from "./system.ts";
 import type { Experiment, Runs, Conditions } from "./experiment.ts";
 
+/** The experiments of a whole measurement. */
 export const EXPERIMENT_IDS = [
   "rest",
   "load",
@@ -25,7 +27,10 @@ export const EXPERIMENT_IDS = [
   "siteLoss",
 ] as const;
 
-export type ExperimentId = (typeof EXPERIMENT_IDS)[number];
+/** No need depends on the disturbances, so they run only where settings are compared. */
+export const ALL_EXPERIMENT_IDS = [...EXPERIMENT_IDS, "disturbances"] as const;
+
+export type ExperimentId = (typeof ALL_EXPERIMENT_IDS)[number];
 
 export function isFailure(experiment: ExperimentId): experiment is FailureKind {
   return FAILURE_KINDS.some((kind) => kind === experiment);
@@ -43,6 +48,7 @@ export const EXPERIMENTS: Readonly<Record<ExperimentId, Experiment>> = {
   ...(FAILURES as Record<FailureKind, Experiment>),
   machine: withRealPrograms(failureExperiment("machine")),
   siteLoss,
+  disturbances,
 };
 
 /**

@@ -21,6 +21,7 @@ import { protocolOf } from "../topologies/definition/protocol.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import {
   canStrike,
+  clusterOf,
   hasAllDataOnEachNode,
   hasOwnDisk,
   isSharded,
@@ -170,6 +171,8 @@ export function planFailure(
   const timeout = failoverTimeoutOf(topology, system)?.value ?? 0;
   const at = unit + busy + Math.round(spread(seed, 373) * Math.max(SPREAD, timeout));
   const watched = isSurvivable(kind, system) ? Math.max(WATCHED * unit, WATCHED_TIMEOUTS * timeout) : 2 * unit;
+  // The wait for the next write counts as outage, so writes must be frequent for as long as a failover may take.
+  const takeover = Math.max(8 * unit, 4 * timeout, topology.takeover?.(clusterOf(topology, system)) ?? 0);
   const plan = planOf(conditions, `failure-of-${kind}`, {
     rate: perUnit(4),
     changes: [
@@ -179,7 +182,7 @@ export function planFailure(
       // Write often just after the failure, to measure a short outage precisely. A long outage needs less resolution.
       { from: at, rate: perUnit(20 * shards) },
       { from: at + 3 * unit, rate: perUnit(5 * shards) },
-      { from: at + 8 * unit, rate: perUnit(shards) },
+      { from: at + takeover, rate: perUnit(shards) },
     ],
     reads: 0,
     keys: KEYS,

@@ -30,6 +30,7 @@ import {
   type Conditions,
 } from "./experiment.ts";
 import { storageServiceOf, storageTimeOf } from "./storage.ts";
+import { withoutSystemSettings } from "./variants/deployed.ts";
 
 /** A rate at which requests hardly ever overlap, and enough requests for a median. */
 const REST = { rate: 200, operations: 120 } as const;
@@ -240,8 +241,9 @@ function saturatingPlan(conditions: Conditions, load: TimedLoad, reduction: Redu
   const service = storageServiceOf(conditions.topology, system);
   // Uploads are slowed down with the machines, and would never end within the usual timeout.
   const uploads = service?.timeouts.map(([setting]) => [setting, MAX_RETRY] as const) ?? [];
-  const settings = { ...conditions.settings, ...Object.fromEntries(uploads) };
-  const plan = planOf({ ...conditions, system, settings }, `throughput-reading-${load.readFrom}`, load, reduction);
+  const topology = withoutSystemSettings(conditions.topology, conditions.system);
+  const slowed = { ...conditions, system, topology, settings: Object.fromEntries(uploads) };
+  const plan = planOf(slowed, `throughput-reading-${load.readFrom}`, load, reduction);
   // The client that users' designs have for the store gives up after a fixed time, and would repeat a slowed upload for
   // ever. So their store keeps its bandwidth. If that makes the estimate too high, checkAtFullSpeed corrects it.
   const store = isOwnDesign(conditions.topology.id) ? service?.hardware() : undefined;

@@ -31,7 +31,7 @@ const { load, objectStore, prices, repair, replication } = DEFAULT_SYSTEM;
  * Optional fields are missing in measurements of versions 1 and 2. Their defaults describe how those were made: for
  * example, each design had its own timeout, and in version 1 all machines held a copy, and some failures never struck.
  * Version 3 gained the fields of the object store later, and no built-in design of earlier files used one.
- * It also gained `needs.failures`, `machines.storage`, the sites and `lacks` later.
+ * It also gained `needs.failures`, `needs.lossAYear`, `machines.storage`, the sites and `lacks` later.
  */
 const stored = v.strictObject({
   sites: v.exactOptional(
@@ -42,6 +42,8 @@ const stored = v.strictObject({
     ),
   ),
   leader: v.exactOptional(names),
+  neverLeader: v.exactOptional(names),
+  acknowledge: v.exactOptional(v.literal("other-site")),
   machines: v.pipe(
     v.strictObject({
       count: positive,
@@ -88,6 +90,7 @@ const stored = v.strictObject({
     lostTime: v.optional(natural, 0),
     writesBackWithin: natural,
     failures: v.optional(positive, 1),
+    lossAYear: v.optional(share, 1),
     minutesAYear: amount,
     budget: v.optional(amount, 0),
     siteLoss: v.exactOptional(siteLoss),

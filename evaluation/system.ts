@@ -46,6 +46,10 @@ export interface System {
   readonly sites?: readonly Site[];
   /** The sites that should have the leader, the preferred one first. */
   readonly leader?: readonly string[];
+  /** The sites whose machines hold data and vote, but must not lead. */
+  readonly neverLeader?: readonly string[];
+  /** Set if a write may be acknowledged only once another site than the leader's has it. */
+  readonly acknowledge?: "other-site";
   readonly machines: {
     /** All machines. `single` uses one of them, a sharded cluster all, and other designs one for each copy. */
     readonly count: number;
@@ -136,6 +140,8 @@ export interface System {
     readonly writesBackWithin: Duration;
     /** How many machines may fail at the same time, with their disks. The RPO and the RTO must hold then too. */
     readonly failures: number;
+    /** The chance of losing an acknowledged write in a year, from 0 to 1. */
+    readonly lossAYear: number;
     /** Minutes in a year in which writes may not work. */
     readonly minutesAYear: number;
     /** The cost of a month; 0 for no limit. */
@@ -257,6 +263,7 @@ export const DEFAULT_SYSTEM: System = {
     lostTime: 0,
     writesBackWithin: MINUTE,
     failures: 1,
+    lossAYear: 1,
     minutesAYear: 53,
     budget: 0,
   },

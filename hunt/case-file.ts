@@ -5,7 +5,10 @@ import { contentHash } from "../files/content-hash.ts";
 import { writeOutput } from "../files/output-file.ts";
 import type { Case } from "../runs/plans/case.ts";
 import type { Plan } from "../runs/plans/plan.ts";
-import { mapBase } from "../topologies/definition/variant-name.ts";
+import { mapBase, withoutChanges } from "../topologies/definition/variant-name.ts";
+
+/** A variant with all its settings may be longer than the name of a file may be, so such a name loses its changes. */
+const MAX_DESIGN_LENGTH = 100;
 
 /** Only a `file` that the user has named may replace anything else. */
 export type CaseDestination = { readonly file: string } | { readonly folder: string };
@@ -51,7 +54,7 @@ function jsonOf(content: Case | Plan): string {
 function nameCase({ scenario, topology, seed }: Plan): string {
   // A user's own design is named by the path of its module.
   const name = mapBase(topology, (base) => base.replace(/^.*[/\\]|\.([cm]?[jt]s|wasm)$/g, "")).replaceAll(":", "-");
-  return `${scenario}-${name}-${seed}`;
+  return `${scenario}-${name.length > MAX_DESIGN_LENGTH ? withoutChanges(name).slice(0, MAX_DESIGN_LENGTH) : name}-${seed}`;
 }
 
 /**

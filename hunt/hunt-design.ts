@@ -50,6 +50,8 @@ export interface HuntRequest extends HuntPart {
   /** Whether the user has not chosen the limit of the search. The hunt then passes only with its whole checklist. */
   readonly hasDefaultLimit?: boolean;
   readonly shrinking: { readonly runs: number } & Pick<Shrinking, "seconds">;
+  /** Whether each finding gets its story, which repeats its run several times. Default true. */
+  readonly tellsStories?: boolean;
   readonly cases: string;
   /** If given, even if empty, the hunt goes on past each new finding, and past those of these cases that still fail. */
   readonly known?: readonly KnownCase[] | undefined;
@@ -76,7 +78,7 @@ export interface HuntRequest extends HuntPart {
 }
 
 export interface FoundCase extends SavedFinding {
-  /** Undefined if the hunt was interrupted, and the run is too slow to be repeated then. */
+  /** Undefined without `tellsStories`, and if the hunt was interrupted and the run is too slow to be repeated then. */
   readonly story: Story | undefined;
 }
 
@@ -131,7 +133,8 @@ export async function huntDesign(request: HuntRequest): Promise<HuntOutcome> {
   if (plans !== undefined && plans.schedule.tried.length > 0) await findCases(request, plans, search, collector);
   await collector.examineRules();
   const found: FoundCase[] = [];
-  for (const saved of collector.listRanked()) found.push(await tellCase(saved, request));
+  for (const saved of collector.listRanked())
+    found.push(request.tellsStories === false ? { ...saved, story: undefined } : await tellCase(saved, request));
   // A hunt that passes must say how much of its checklist is left, which only the whole survey tells.
   const isPass = found.length === 0 && search.decisive === undefined && request.interrupted?.aborted !== true;
   if (isPass) await plans?.complete(search);

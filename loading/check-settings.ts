@@ -34,6 +34,7 @@ const FIELDS: Readonly<Record<Exclude<keyof Setting, "usual">, FieldRule>> = {
     example: '{ setting: "heartbeat", factor: 3 }',
     needs: "number",
   },
+  follows: { schema: v.string(), example: '"lease"', needs: "number" },
   choices: { schema: v.pipe(v.array(v.string()), v.nonEmpty()), example: '["eager", "lazy"]', needs: "string" },
   format: {
     schema: v.strictObject({ example: v.string(), accepts: v.function() }),
@@ -97,11 +98,13 @@ function problemOfGroups(settings: DeclaredSettings): Sentence | undefined {
 
 function problemOfDependences(settings: DeclaredSettings): Sentence | undefined {
   for (const [name, setting] of Object.entries(settings)) {
-    const { above, unit } = expandSetting(setting);
-    if (above === undefined) continue;
-    const other = expandSetting(settings[above.setting] ?? false);
-    if (above.setting === name || typeof other.usual !== "number" || other.unit !== unit)
-      return text("topology-setting-above", { place: `settings.${name}.above`, other: above.setting });
+    const { above, follows, unit } = expandSetting(setting);
+    for (const [field, named] of Object.entries({ above: above?.setting, follows })) {
+      if (named === undefined) continue;
+      const other = expandSetting(settings[named] ?? false);
+      if (named === name || typeof other.usual !== "number" || other.unit !== unit)
+        return text("topology-setting-above", { place: `settings.${name}.${field}`, other: named });
+    }
   }
   return undefined;
 }

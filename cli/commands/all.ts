@@ -7,6 +7,7 @@ export const commands: CommandTable = new Map([
   ["build", async () => (await import("./build.ts")).build],
   ["hunt", async () => (await import("./hunt.ts")).hunt],
   ["compare", async () => (await import("./compare.ts")).compare],
+  ["tune", async () => (await import("./tune.ts")).tune],
   ["why", async () => (await import("./why.ts")).why],
   ["report", async () => (await import("./report.ts")).report],
   ["ui", async () => (await import("./ui.ts")).ui],

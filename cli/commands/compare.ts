@@ -13,6 +13,7 @@ import { isOwnOrVariant } from "../../topologies/definition/family.ts";
 import { topologies } from "../../topologies/families.ts";
 import { BUDGET_OPTION, readBudget } from "../compare/budget-option.ts";
 import { compareSystem } from "../compare/compare-system.ts";
+import { withEvaluator } from "../compare/evaluator.ts";
 import { measureInto, type MeasuringRequest } from "../compare/measure-designs.ts";
 import { loadDesigns, measureOwn, nameOfDesign } from "../compare/own-designs.ts";
 import { printDesigns, printPairs } from "../compare/print-designs.ts";
@@ -26,6 +27,7 @@ import { readSystemFile, writeTemplate } from "../compare/system-file.ts";
 import { REPORT_FOLDER, REPORT_JSON } from "../inputs/saved-report.ts";
 import { checkOutput } from "../../files/output-file.ts";
 import { figuresMarkdown } from "../../report/designs/copy-figures.ts";
+import { examineCandidates } from "../review/examine-candidates.ts";
 import { findCurrentRuns, MARKDOWN_OPTION, writeReview, type Review } from "../review/write-review.ts";
 import { numberOfWorkers, oneOf, wholeNumber } from "../../terminal/arguments.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
@@ -159,8 +161,17 @@ export const compare = defineCommand({
     if (taken.length > 0) notes.write(`${taken.map((line) => wordsOf(line, out.language)).join("\n")}\n\n`);
     const size = long === true ? "full" : "quick";
     if (measure !== true && file !== undefined) {
-      const answer = await compareSystem({ ...request, ...file, size, sweep, quick, verbose, json }, context);
-      if (answer !== undefined) review?.({ measurements: answer.measurements, answer });
+      await withEvaluator({ ...request, size }, context, async (evaluator) => {
+        const named = [...words, ...(file.variants ?? []).map(nameOfDesign)];
+        const answer = await compareSystem(
+          { ...request, ...file, named, size, sweep, quick, verbose, json },
+          evaluator,
+        );
+        if (answer === undefined || review === undefined) return;
+        const candidates = await examineCandidates(answer, named, evaluator);
+        const reviewed = { ...answer, candidates, hasNamed: named.length > 0, written: file.written };
+        review({ measurements: answer.measurements, answer: reviewed });
+      });
     } else {
       if (only === undefined) printWrapped(err, err.say("console-takes-minutes"));
       const asked = { ...request, system: file?.system, size, experiments, variations } as const;
@@ -172,6 +183,7 @@ export const compare = defineCommand({
           measured,
           words.filter((name) => known.has(name)),
         );
+      else review?.({ measurements: withShipped(measured) });
     }
     return context.interrupted.aborted ? ExitCode.INTERRUPTED : ExitCode.AS_EXPECTED;
   },
@@ -187,8 +199,7 @@ function prepareReview(path: string, saved: string, named: readonly string[], { 
   checkOutput(path);
   const report = findCurrentRuns(join(dirname(saved), REPORT_JSON), named);
   return (review: Pick<Review, "measurements" | "answer" | "figures">): void => {
-    // A partial answer must not replace a whole one.
-    if (!interrupted.aborted) writeReview(path, { ...review, report, named }, out);
+    writeReview(path, { ...review, report, named, isInterrupted: interrupted.aborted }, out);
   };
 }
 

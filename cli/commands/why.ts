@@ -1,15 +1,16 @@
 import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { shellWord } from "../../explain/replay-command.ts";
-import type { FigureId } from "../../evaluation/figures/definitions.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
-import { comparedBy, SHIPPED } from "../../evaluation/saved/shipped.ts";
+import { comparedBy, withShipped } from "../../evaluation/saved/shipped.ts";
 import { STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
 import { designRows } from "../../report/designs/design-rows.ts";
 import { buildHazardTable } from "../../report/hazard-table.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { topologies } from "../../topologies/families.ts";
 import { comparison } from "../../scenarios/suites/comparison-suite.ts";
-import { expandDesignName, SHORT_NAMES } from "../../scenarios/definition/short-names.ts";
+import { nameOfDesign } from "../compare/own-designs.ts";
+import { SHORT_NAMES } from "../../scenarios/definition/short-names.ts";
 import { isOwnDesign, isOwnOrVariant } from "../../topologies/definition/family.ts";
 import { didYouMean, oneOf, parseArguments } from "../../terminal/arguments.ts";
 import { DESIGN_ARGUMENT } from "../../terminal/syntax.ts";
@@ -18,7 +19,10 @@ import { readSavedReport, REPORT_PATH } from "../inputs/saved-report.ts";
 import { findCell, isCellAddress } from "../replay/cell-run.ts";
 import { defineCommand } from "../shell/command.ts";
 import { ExitCode } from "../shell/exit-code.ts";
-import { FIGURE_NAMES, METRIC_NAMES, SCENARIO_METRICS } from "../why/metric-names.ts";
+import { findMeasurements, MEASUREMENTS_JSON } from "../compare/saved-measurements.ts";
+import { measureOn } from "../why/measure-on.ts";
+import { printYearlyLoss, printYearlyLossOfAll } from "../why/print-yearly-loss.ts";
+import { FIGURE_NAMES, METRIC_NAMES, SCENARIO_METRICS, YEARLY_LOSS } from "../why/metric-names.ts";
 import { printCell } from "../why/print-cell.ts";
 import { printFigureOfAll, printMeasuredFigure } from "../why/print-measured-figure.ts";
 import { printScenarioFigure } from "../why/print-scenario-figure.ts";
@@ -35,7 +39,7 @@ export const why = defineCommand({
       help: "help-why",
       options: {
         design: DESIGN_ARGUMENT,
-        system: { value: "NAME", help: "help-why-system", params: { names: STANDARD_NAMES.join(", ") } },
+        system: { value: "FILE", help: "help-why-system", params: { names: STANDARD_NAMES.join(", ") } },
         scenario: { value: "SCENARIO", help: "help-why-scenario" },
       },
     },
@@ -68,15 +72,16 @@ export const why = defineCommand({
       await replay.run(parseArguments(replay, [first, ...option]), context);
       return ExitCode.AS_EXPECTED;
     }
-    const standard = new Map(Object.entries(SHIPPED));
-    const measurements = system === undefined ? comparedBy(report ?? {}) : oneOf("system", system, standard);
+    const measurements = comparedBy(report ?? {});
     const ofAll = metric === undefined ? FIGURE_NAMES.get(first) : undefined;
     if (ofAll !== undefined) {
       if (scenario !== undefined)
         throw SCENARIO_METRICS.has(first)
           ? new UsageError(text("error-why-design", { metric: first }))
           : misplaced("--scenario", first);
-      printFigureOfAll(out, ofAll, measurements);
+      const all = system === undefined ? measurements : await measureOn(system, undefined, ofAll, context);
+      if (ofAll === YEARLY_LOSS) printYearlyLossOfAll(out, designRows(all), all);
+      else printFigureOfAll(out, ofAll, all);
       return ExitCode.AS_EXPECTED;
     }
     // A single word that names no design is meant as a metric.
@@ -88,7 +93,16 @@ export const why = defineCommand({
     if (scenario !== undefined && !SCENARIO_METRICS.has(metric)) throw misplaced("--scenario", metric);
     const design = designNamed(first, report, measurements);
     if (isVariant(design) && !isOwnDesign(design)) findTopology(design);
-    const row = designRows(measurements).find((each) => each.design === design);
+    const id = FIGURE_NAMES.get(metric);
+    // What `compare --measure` has saved counts if the report lacks the design.
+    const sources =
+      system === undefined || id === undefined
+        ? [measurements, withShipped(findMeasurements(join(dirname(place), MEASUREMENTS_JSON)))]
+        : [await measureOn(system, design, id, context)];
+    const [found] = sources.flatMap((of) =>
+      designRows(of).flatMap((each) => (each.design === design ? { each, of } : [])),
+    );
+    const row = found?.each;
     // A name such as "write-p50" means the figure of the table, unless the report is about other runs, or only those
     // runs have the figure.
     const isOfTable = system !== undefined || (scenario === undefined && isOfStart(report) && row !== undefined);
@@ -97,8 +111,10 @@ export const why = defineCommand({
       printScenarioFigure(out, report ?? readSavedReport(place), { design, metric: ofScenario, scenario, place });
       return ExitCode.AS_EXPECTED;
     }
-    if (row === undefined) throw unmeasured(design, [...topologies.keys(), ...rowDesigns(report, measurements)]);
-    printMeasuredFigure(out, row, FIGURE_NAMES.get(metric) as FigureId, measurements);
+    if (found === undefined || id === undefined)
+      throw unmeasured(design, [...topologies.keys(), ...rowDesigns(report, measurements)]);
+    if (id === YEARLY_LOSS) printYearlyLoss(out, found.each, found.of);
+    else printMeasuredFigure(out, found.each, id, found.of);
     return ExitCode.AS_EXPECTED;
   },
 });
@@ -113,7 +129,7 @@ function rowDesigns(report: SuiteReport | undefined, measurements: Measurements)
 
 /** Accepts the number of a row too, because the table shows no ids. */
 function designNamed(word: string, report: SuiteReport | undefined, measurements: Measurements): string {
-  if (!/^\d+$/.test(word)) return expandDesignName(word);
+  if (!/^\d+$/.test(word)) return nameOfDesign(word);
   return oneOf("row", word, new Map(rowDesigns(report, measurements).map((id, at) => [String(at + 1), id])));
 }
 

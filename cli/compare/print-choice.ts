@@ -5,10 +5,13 @@ import type { FittingSystem } from "../../evaluation/choice/larger-standard-syst
 import { untestedRemedies, type Remedy } from "../../evaluation/choice/remedies.ts";
 import { findRunsOf } from "../../evaluation/choice/other-copies.ts";
 import type { SiteAdvice } from "../../evaluation/choice/sites/advise.ts";
-import { namesWithin, valueOfField, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
+import { namesWithin, type Field } from "../../evaluation/choice/system-fields.ts";
 import { MIN_SEEDS } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import { nameDeployed } from "../../evaluation/variants/deployed.ts";
 import { ANSWER_PARTS, answerText, type AnswerText } from "../../report/choice/answer.ts";
+import { verdictText } from "../../report/choice/evidence.ts";
+import { defaultsText } from "../../report/choice/fields-text.ts";
 import { factsOf, flawText, nameWithCopies, reasonText } from "../../report/choice/reason.ts";
 import { remedyText, seedsBehind, standardSystemText } from "../../report/choice/recommendation.ts";
 import { sitesText, type SiteNote, type SitesText } from "../../report/choice/sites.ts";
@@ -17,8 +20,6 @@ import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { budgetNotes } from "../../report/designs/budget-notes.ts";
 import { methodOf, systemText } from "../../report/designs/notes.ts";
-import { hasRow } from "../../report/hazard-table.ts";
-import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { printSiteTables } from "./print-sites.ts";
 
@@ -125,11 +126,10 @@ function printDetails(out: Terminal, details: readonly string[], answer: Answer)
   const { choice } = answer;
   if (details.length > 0) out.write(`\n${out.say("answer-more")}\n`);
   for (const sentence of details) printItem(out, "  ", sentence);
-  const design = choice.fitting[0]?.topology.id;
-  if (design !== undefined && !hasRow(design)) {
-    printItem(out, "  ", out.say("choice-no-row", { design }));
-    const scenarios = HAZARDS.map(({ column }) => column.name).join(" ");
-    out.write(`    ${out.cyan(`npx faultline run ${scenarios} --design ${shellWord(design)} --seeds 5`)}\n`);
+  const [chosen] = choice.fitting;
+  if (chosen !== undefined) {
+    printItem(out, "  ", out.say("choice-variant"));
+    out.write(`    ${out.cyan(shellWord(nameDeployed(chosen.topology, chosen.system)))}\n`);
   }
   printFitting(out, choice.fitting, choice);
   printMisses(out, choice.others, answer);
@@ -190,8 +190,10 @@ function printFitting(out: Terminal, fitting: readonly Candidate[], choice: Choi
   );
   for (const candidate of fitting.filter(({ topology }) => !further.includes(topology.id))) {
     printFacts(out, candidate, choice);
+    if (candidate === choice.fitting[0]) continue;
+    if (isOwnOrVariant(candidate.topology.id)) printItem(out, "    ", verdictText(candidate, out.language));
     const flaw = choice.standings.find((each) => each.candidate === candidate)?.flaws[0];
-    if (flaw === undefined || candidate === choice.fitting[0]) continue;
+    if (flaw === undefined) continue;
     printItem(
       out,
       "    ",
@@ -248,9 +250,6 @@ function printDefaults(out: Terminal, { measurements: { system }, defaults }: An
   for (const group of namesWithin("")) {
     const own = defaults.filter(({ path }) => path.startsWith(`${group}.`));
     if (own.length === 0) continue;
-    const values = own.map(
-      (field) => `${field.path.slice(group.length + 1)} ${valueText(field, valueOfField(system, field))}`,
-    );
-    printItem(out, "  ", out.dim(`${group}${out.colon}${out.list(values)}`));
+    printItem(out, "  ", out.dim(`${group}${out.colon}${defaultsText(group, own, system, out.language)}`));
   }
 }

@@ -1,180 +1,152 @@
 import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
-import { listChangeable, readWith, unstatedNeeds } from "../../evaluation/choice/read-system.ts";
-import { parseValue, SYSTEM_FIELDS, valueText, type Field } from "../../evaluation/choice/system-fields.ts";
+import { findClosest } from "../../evaluation/choice/closest.ts";
+import { judgementOf, missedBy, type Candidate } from "../../evaluation/choice/judgements.ts";
+import { findRunsOf } from "../../evaluation/choice/other-copies.ts";
+import { readWith, unstatedNeeds } from "../../evaluation/choice/read-system.ts";
+import { valueText, type Field } from "../../evaluation/choice/system-fields.ts";
+import { figureOf } from "../../evaluation/figures/figures.ts";
+import { findLongestOutage, findMostLost } from "../../evaluation/figures/worst-runs.ts";
 import { noMeasurements, type Measurements } from "../../evaluation/saved/measurements.ts";
 import type { System } from "../../evaluation/system.ts";
-import { reasonText } from "../../report/choice/reason.ts";
-import { clusterOf } from "../../evaluation/deployment.ts";
-import { describeSettingProblem } from "../../explain/describe-setting.ts";
-import { parametersOf } from "../../scenarios/definition/parameters.ts";
-import { findSettingProblem } from "../../topologies/definition/settings.ts";
-import type { ClusterSettings, Topology } from "../../topologies/definition/topology.ts";
-import { didYouMean } from "../../terminal/arguments.ts";
+import { changeSetting } from "../../evaluation/variants/change-setting.ts";
+import { findBetween, spreadValues } from "../../evaluation/variants/steps.ts";
+import { roundValue } from "../../messages/format-figure.ts";
+import { followersText } from "../../report/choice/evidence.ts";
+import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { fit, printWrapped, type Terminal } from "../../terminal/terminal.ts";
-import { text, UsageError } from "../../terminal/usage-error.ts";
-import { familyOf, topologies } from "../../topologies/families.ts";
+import type { Topology } from "../../topologies/definition/topology.ts";
+import { printTable } from "../shell/table.ts";
+import type { Evaluator } from "./evaluator.ts";
+import type { Sweep } from "./read-sweep.ts";
 
-/** The number of values at which a sweep begins. */
-const POINTS = 5;
 /** How often the distance between two values with different answers is halved. */
 const HALVINGS = 2;
 
-/** A field or setting with the range in which it varies. */
-export interface Sweep {
-  readonly field: Field;
-  /** For a design's setting, the design and the setting's name. */
-  readonly setting: { readonly design: string; readonly name: string } | undefined;
-  readonly from: number;
-  readonly to: number;
-}
-
-/** Parses "node-node=0.1ms..100ms", "east.to.west=1ms..50ms" or "raft.tick=10ms..50ms". @throws UsageError */
-export function readSweep(given: string, system: System): Sweep {
-  const [, name, first, last] = /^(.+)=(.+?)\.\.(.+)$/.exec(given) ?? [];
-  if (name === undefined) throw new UsageError(text("error-sweep", { text: given }));
-  const { field, setting } = findSwept(name, system);
-  const [from, to] = [first, last].map((end) => parseValue(field, numberOr(end ?? "")));
-  if (from === undefined || to === undefined || from >= to) {
-    const [min, max] = [valueText(field, field.min), valueText(field, field.max)];
-    throw new UsageError(text("error-sweep-range", { name, least: min, most: max }));
-  }
-  if (setting !== undefined) for (const end of [from, to]) checkDependence(setting, end, system);
-  return { field, setting, from, to };
-}
-
-/** A measurement has the system's timeouts, or the defaults, so a value must fit both. @throws UsageError */
-function checkDependence({ design, name }: NonNullable<Sweep["setting"]>, value: number, system: System): void {
-  for (const mode of [...topologies.values()].filter(({ id }) => familyOf(id) === design)) {
-    for (const others of [{}, clusterOf(mode, system).settings]) {
-      const problem = findSettingProblem(mode.settings ?? {}, { ...others, [name]: value });
-      if (problem?.other !== undefined) throw new UsageError(describeSettingProblem(mode.id, problem));
-    }
-  }
-}
-
-/** Returns the numeric settings of the built-in designs as fields, such as "raft.tick". */
-function listSettingFields(): Field[] {
-  return [...topologies.values()].flatMap((mode) =>
-    parametersOf(mode).flatMap(({ name, type, level, min = 0, max = Number.MAX_SAFE_INTEGER }): Field[] => {
-      if (level === "internal" || type === "switch" || type === "text") return [];
-      return [{ path: `${familyOf(mode.id)}.${name}`, kind: type === "duration" ? type : "whole", min, max }];
-    }),
-  );
-}
-
-function numberOr(end: string): number | string {
-  return /^\d+(?:\.\d+)?$/.test(end) ? Number(end) : end;
-}
-
-function findSwept(name: string, system: System): Pick<Sweep, "field" | "setting"> {
-  const numbers = listChangeable(system);
-  const isNamed = ({ path, kind }: Field): boolean => kind !== "consistency" && endingsOf(path).includes(name);
-  const found = numbers.filter(isNamed);
-  if (found.length === 0 && SYSTEM_FIELDS.some(isNamed)) throw new UsageError(text("error-sweep-sites", { name }));
-  const [field] = found;
-  if (field !== undefined && found.length === 1) return { field, setting: undefined };
-  const [design = "", own = ""] = name.split(".");
-  // A user may name a mode, although the setting varies in all modes of its family.
-  const family = topologies.has(design) ? familyOf(design) : design;
-  const settings = listSettingFields().filter(({ path }) => path.startsWith(`${family}.`));
-  const setting = settings.find(({ path }) => path === name);
-  if (setting !== undefined) return { field: setting, setting: { design, name: own } };
-  const known = found.length > 1 ? found.map(({ path }) => path) : numbers.flatMap(({ path }) => endingsOf(path));
-  const paths = [...new Set(settings.map(({ path }) => path))];
-  const hints = paths.length > 0 ? didYouMean(`${family}.${own}`, paths) : didYouMean(name, known);
-  throw new UsageError(text("error-sweep-name", { name }), ...hints);
-}
-
-/** Returns the names by which users may call a field: "disk.sync.p50", "sync.p50" and "p50". */
-function endingsOf(path: string): string[] {
-  const parts = path.split(".");
-  return parts.map((_, start) => parts.slice(start).join("."));
-}
-
 export interface SweepContext {
   readonly system: System;
+  /** The fields that the system file leaves out. */
   readonly defaults: readonly Field[];
   readonly designs: readonly Topology[];
-  readonly measured: (
-    system: System,
-    designs: readonly Topology[],
-    settings?: ClusterSettings,
-  ) => Promise<Measurements>;
-  readonly interrupted: AbortSignal;
+  readonly measured: (system: System, designs: readonly Topology[]) => Promise<Measurements>;
+  readonly evaluator: Evaluator;
 }
 
 interface Point {
   readonly value: number;
   readonly choice: Choice;
+  /** The name that the user has given, for each variant that has this value of a setting. */
+  readonly names: ReadonlyMap<string, string>;
+  /** The design whose figures are printed: the first in which a setting varies, or else the best. */
+  readonly shown: Candidate | undefined;
+  /** Those of that design. */
+  readonly measurements: Measurements;
 }
 
-/** Chooses at several values, looks closer where the answer changes, and prints the answers and the changes. */
-export async function sweepSystem(out: Terminal, sweep: Sweep, context: SweepContext): Promise<void> {
+/** Chooses at several values, looks closer where the answer changes, and prints the figures, the answers and the changes. */
+export async function sweepSystem(sweep: Sweep, context: SweepContext): Promise<void> {
+  const { out, err, interrupted } = context.evaluator.context;
   const points: Point[] = [];
-  const isInterrupted = (): boolean => context.interrupted.aborted;
+  const isWhole = sweep.field.kind !== "number";
+  const isInterrupted = (): boolean => interrupted.aborted;
   const add = async (value: number): Promise<void> => {
     if (isInterrupted() || points.some((point) => point.value === value)) return;
-    const choice = await choiceAt(sweep, value, context);
+    const point = await evaluatePoint(sweep, value, context);
     // Drop an interrupted point: with some designs unmeasured, it could show a false change of the choice.
-    if (!isInterrupted()) points.push({ value, choice });
+    if (isInterrupted()) return;
+    points.push(point);
+    const figures = listFigures(err, sweep, point).map(([head, cell]) => `${head} ${cell}`);
+    if (sweep.setting !== undefined) printWrapped(err, err.list(figures), "  ");
   };
-  for (const value of spread(sweep)) await add(value);
+  for (const value of spreadValues(sweep, isWhole)) await add(value);
   for (let round = 0; round < HALVINGS; round++) {
     const known = points.filter(isMeasured);
     const gaps = known.flatMap((point, place) => {
       const next = known[place + 1];
-      return next !== undefined && answerOf(point) !== answerOf(next) ? [between(sweep, point.value, next.value)] : [];
+      const isChange = next !== undefined && answerOf(point) !== answerOf(next);
+      return isChange ? findBetween(sweep, point.value, next.value, isWhole) : [];
     });
     for (const value of gaps) await add(value);
     points.sort((a, b) => a.value - b.value);
   }
+  printFigures(out, sweep, points, context.system);
   printSweep(out, sweep, points);
 }
 
-async function choiceAt({ field, setting }: Sweep, value: number, context: SweepContext): Promise<Choice> {
-  const { system, designs, measured } = context;
+async function evaluatePoint({ field, setting }: Sweep, value: number, context: SweepContext): Promise<Point> {
+  const { system, designs, measured, evaluator } = context;
   if (setting === undefined) {
     const changed = readWith(context, field, value);
     // The swept value can make the system invalid, for example by giving it fewer machines than copies.
-    if (changed.mistakes.length > 0) return chooseDesign(designs, noMeasurements(system, "quick"));
-    return chooseDesign(designs, await measured(changed.system, designs), {
-      unstated: unstatedNeeds(changed.defaults),
-    });
+    const all = changed.mistakes.length > 0 ? noMeasurements(system, "quick") : await measured(changed.system, designs);
+    const choice = chooseDesign(designs, all, { unstated: unstatedNeeds(changed.defaults) });
+    const shown = choice.fitting[0] ?? findClosest(choice)?.candidate;
+    return { value, choice, names: new Map(), shown, measurements: shown ? findRunsOf(shown, all) : all };
   }
-  const concerned = designs.filter(({ id }) => familyOf(id) === setting.design);
-  const others = designs.filter((each) => !concerned.includes(each));
-  const plain = await measured(system, others);
-  const own = await measured(system, concerned, { [setting.name]: value });
-  const ids = new Set(others.map(({ id }) => id));
-  const batches = [
-    ...plain.batches.filter(({ design }) => ids.has(design)),
-    ...own.batches.filter(({ design }) => !ids.has(design)),
+  const varied = new Map(setting.designs.map((each) => [each, changeSetting(each, system, setting.name, value)]));
+  const compared = designs.map((each) => varied.get(each) ?? each);
+  const [first] = [...varied.values()] as [Topology];
+  const all = await measured(system, compared);
+  await evaluator.measure(system, {
+    designs: [first],
+    only: [{ design: first.id, experiment: "disturbances" }],
+    seeds: 1,
+  });
+  const choice = chooseDesign(compared, all, { unstated: unstatedNeeds(context.defaults) });
+  return {
+    value,
+    choice,
+    names: new Map([...varied].map(([design, variant]) => [variant.id, design.id])),
+    shown: [...choice.fitting, ...choice.others].find(({ topology }) => topology === first),
+    measurements: evaluator.measurementsOf([first], system),
+  };
+}
+
+/** Returns the cells of a point's row, each with the head of its column. */
+function listFigures(out: Terminal, { field, setting }: Sweep, point: Point): (readonly [string, string])[] {
+  const { shown, measurements } = point;
+  const { language } = out;
+  const outage = shown && findLongestOutage(shown.topology, measurements);
+  const lost = shown && findMostLost(shown.topology, measurements)?.value;
+  const needless = shown && figureOf("needless-failovers", shown.topology, measurements);
+  const write = shown && judgementOf(shown, "writeP99");
+  const missed = missedBy(shown ?? { judgements: [] }).map(({ need }) => out.say(`choice-need-${need}`));
+  const cells = {
+    design: setting === undefined && shown?.topology.id,
+    outage: outage && roundValue(outage.value, "ns", language),
+    lost: lost === Infinity ? out.say("measured-everything") : lost?.toString(),
+    needless: setting !== undefined && needless?.value.toString(),
+    write: write && achievedText(write, language),
+    cost: setting === undefined && shown && roundValue(shown.cost.value, "money"),
+    misses: missed.length === 0 ? undefined : out.list([...new Set(missed)]),
+  };
+  return [
+    [setting?.name ?? field.path, valueText(field, point.value)],
+    ...(Object.keys(cells) as (keyof typeof cells)[]).flatMap((column) =>
+      cells[column] === false ? [] : [[out.say(`sweep-column-${column}`), cells[column] ?? "–"] as const],
+    ),
   ];
-  const otherCopies = [plain, own].flatMap((each) => each.otherCopies ?? []);
-  return chooseDesign(designs, { ...own, batches, otherCopies }, { unstated: unstatedNeeds(context.defaults) });
 }
 
-/** Returns the initial values of a sweep: evenly spaced, or geometrically if the range spans a factor of 5 or more. */
-function spread(sweep: Sweep): number[] {
-  const values = [sweep.from, sweep.to];
-  for (let count = 2; count < POINTS; count = 2 * count - 1) {
-    for (const [place, value] of [...values].entries()) {
-      const next = values[2 * place + 1];
-      if (next !== undefined) values.splice(2 * place + 1, 0, between(sweep, value, next));
-    }
+function printFigures(out: Terminal, sweep: Sweep, points: readonly Point[], system: System): void {
+  const rows = points.map((point) => listFigures(out, sweep, point));
+  const [design] = sweep.setting?.designs ?? [];
+  if (rows[0] === undefined) return;
+  printWrapped(
+    out,
+    design ? out.say("sweep-figures-of", { design: design.id }) : out.say("sweep-figures"),
+    "",
+    out.bold,
+  );
+  printTable(out, { head: rows[0].map(([head]) => head), rows: rows.map((row) => row.map(([, cell]) => cell)) });
+  if (design !== undefined && sweep.setting !== undefined) {
+    const followers = followersText({ topology: design, system }, sweep.setting.name, out.language);
+    printWrapped(out, [followers ?? [], out.say("sweep-brief")].flat().join(out.language === "zh-CN" ? "" : " "));
   }
-  return [...new Set(values)];
+  out.write("\n");
 }
 
-function between({ from, to, field }: Sweep, low: number, high: number): number {
-  const middle = from > 0 && to / from >= 5 ? Math.sqrt(low * high) : (low + high) / 2;
-  if (field.kind === "number") return Number(middle.toPrecision(3));
-  // Two digits are easier to read, and precise enough.
-  const rounded = Number(middle.toPrecision(2));
-  return Math.round(rounded > low && rounded < high ? rounded : middle);
-}
-
-const ids = ({ choice }: Point): string[] => choice.fitting.map(({ topology }) => topology.id);
+const nameIn = ({ names }: Point, { topology: { id } }: Candidate): string => names.get(id) ?? id;
+const ids = (point: Point): string[] => point.choice.fitting.map((each) => nameIn(point, each));
 /** A point can have no measurements, for example because a design rejects that value of its setting. */
 const isMeasured = ({ choice }: Point): boolean => choice.fitting.length + choice.others.length > 0;
 const answerOf = (point: Point): string => [...ids(point), otherCopiesAt(point)].join(" ");
@@ -189,10 +161,11 @@ function printSweep(out: Terminal, { field }: Sweep, points: readonly Point[]): 
     return copies === undefined ? design : out.say("choice-with-copies", { design, copies });
   };
   out.write(`${out.say("sweep-head", { name: field.path })}\n`);
+  const width = Math.max(8, ...points.map(({ value }) => shown(value).length)) + 2;
   for (const point of points) {
     const [, ...others] = ids(point);
     const rest = others.length === 0 ? "" : ` (${out.list(others)})`;
-    printWrapped(out, `  ${fit(shown(point.value), 10)}${out.bold(chosen(point))}${rest}`, " ".repeat(12));
+    printWrapped(out, `  ${fit(shown(point.value), width)}${out.bold(chosen(point))}${rest}`, " ".repeat(width + 2));
   }
   out.write("\n");
   let changes = 0;
@@ -206,12 +179,16 @@ function printSweep(out: Terminal, { field }: Sweep, points: readonly Point[]): 
     const sentence =
       old === now ? out.say("sweep-order", range) : out.say("sweep-changes", { ...range, before: old, after: now });
     printWrapped(out, sentence, "  ");
-    const left = point.choice.others.filter(({ topology }) => ids(before).includes(topology.id));
-    for (const { topology, judgements } of left) {
-      const missed = judgements.find(({ is }) => is === "missed");
+    const left = point.choice.others.filter((each) => ids(before).includes(nameIn(point, each)));
+    for (const candidate of left) {
+      const [missed] = missedBy(candidate);
       if (missed === undefined) continue;
       const reason = reasonText(missed, out.language);
-      printWrapped(out, `  ${out.say("sweep-why", { to: range.to, design: topology.id, reason })}`, "    ");
+      printWrapped(
+        out,
+        `  ${out.say("sweep-why", { to: range.to, design: nameIn(point, candidate), reason })}`,
+        "    ",
+      );
     }
   }
   const [first, last] = [known[0], known.at(-1)];

@@ -24,6 +24,8 @@ const HINT = text("system-file-template");
 const MAX_MISTAKES = 50;
 
 interface SystemFile extends ReadSystem {
+  /** The text of the file; undefined for a standard system. */
+  readonly written?: string;
   /** Lines that show which numbers came from other files. */
   readonly taken: readonly Sentence[];
   /** Lines that name the needs in which a standard system differs from the defaults. */
@@ -60,7 +62,7 @@ export function readSystemFile(path: string): SystemFile {
     .slice(0, MAX_MISTAKES)
     .flatMap((mistake) => [text(mistake.id, mistake.params), ...suggest(guessMeant(mistake))]);
   const [first, ...others] = [...ofFields, ...problems];
-  if (first === undefined) return { ...read, taken, variants };
+  if (first === undefined) return { ...read, written, taken, variants };
   const count = read.mistakes.length + problems.length;
   if (count === 1) throw fileError("system", path, first, ...others, HINT);
   throw fileError("system", path, text("system-file-mistakes", { count }), first, ...others, HINT);

@@ -5,17 +5,14 @@ import { buildHazardTable, type HazardCell } from "../../report/hazard-table.ts"
 import { judgeSuite } from "../../report/judge-suite.ts";
 import { findNeededRepairs, neededLines, type NeededRepairs } from "../../report/needed-repairs.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
-import { FINDING_KINDS } from "../../runs/scenario.ts";
 import { repairsOf } from "../../scenarios/definition/repairs.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { workerProgram } from "../../files/worker-program.ts";
-import type { SuiteRequest } from "../run/suite-request.ts";
-import { SuiteRun } from "../run/suite-runner.ts";
-import type { CommandContext } from "../shell/command.ts";
+import { plannedSeeds, type SuiteRequest } from "../run/suite-request.ts";
 import { printRows } from "../shell/rows.ts";
+import type { Evaluator } from "./evaluator.ts";
 
 /** @throws UsageError unless there are designs, and each has a repair to leave out */
 export function requireRepairs(designs: readonly Topology[]): void {
@@ -33,21 +30,24 @@ export async function addNeededRepairs(
   report: SuiteReport,
   design: Topology,
   request: SuiteRequest,
-  { err, interrupted }: CommandContext,
+  evaluator: Evaluator,
 ): Promise<SuiteReport> {
-  const columns = request.modes.filter(
-    ({ scenario, topology }) => topology === design.id && HAZARDS.some(({ column }) => column.name === scenario.name),
+  const { err, interrupted } = evaluator.context;
+  const column = request.modes.find(
+    ({ scenario, topology }) => topology === design.id && HAZARDS.some((each) => each.column.name === scenario.name),
   );
+  const seeds = column && plannedSeeds(column, request.options);
   const parts: SuiteReport[] = [];
   const needed = await findNeededRepairs(design, cellsIn(report, design.id), async (variants) => {
     if (interrupted.aborted) return [];
     err.write(`${err.dim(err.say("needed-running", { designs: err.list(variants) }))}\n`);
-    // A reduced row is meant to break promises.
-    const expectation = { kind: "holds", except: FINDING_KINDS } as const;
-    const modes = variants.flatMap((topology) => columns.map((mode) => ({ ...mode, topology, expectation })));
-    const part = await new SuiteRun({ ...request, modes }, { program: workerProgram, interrupted }).run();
-    parts.push(part);
-    return variants.map((variant) => cellsIn(part, variant));
+    const rows: (readonly HazardCell[])[] = [];
+    for (const variant of variants) {
+      const part = await evaluator.runHazards(variant, seeds);
+      parts.push(part);
+      rows.push(cellsIn(part, variant));
+    }
+    return rows;
   });
   if (interrupted.aborted) return { ...report, ended: "interrupted" };
   const isAdded = (mode: string): boolean =>

@@ -6,7 +6,15 @@ import { writeOutput } from "../../files/output-file.ts";
 import { changedSince } from "../../loading/sources.ts";
 import { escapeMarkdown, fenceText } from "../../messages/markdown.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { buildHazardTable, type CellRun, type HazardRow, type HazardTable } from "../../report/hazard-table.ts";
+import { designRows } from "../../report/designs/design-rows.ts";
+import { candidatesMarkdown } from "../../report/review/candidate-markdown.ts";
+import {
+  buildHazardTable,
+  HAZARD_FIGURES,
+  type CellRun,
+  type HazardRow,
+  type HazardTable,
+} from "../../report/hazard-table.ts";
 import {
   answerMarkdown,
   assumptionsMarkdown,
@@ -23,6 +31,7 @@ import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { timeoutNote } from "../compare/print-hazards.ts";
 import { replayCommand } from "../inputs/choose.ts";
 import { readSavedReport } from "../inputs/saved-report.ts";
+import type { ExaminedCandidate } from "./examine-candidates.ts";
 import { findCommit, type ReviewedCommit } from "./find-commit.ts";
 
 export const MARKDOWN_OPTION = { value: "FILE", writes: "review", help: "help-markdown" } as const satisfies Option;
@@ -35,7 +44,9 @@ export interface Review {
   /** The designs that the user has named. Like the recommended ones, they get their rows whichever rows are shown. */
   readonly named?: readonly string[];
   /** Without it, the review has the picks of `start`. */
-  readonly answer?: SystemChoice;
+  readonly answer?: Omit<SystemChoice, "candidates"> & { readonly candidates: readonly ExaminedCandidate[] };
+  /** Whether the user has stopped the command before all runs were made. */
+  readonly isInterrupted: boolean;
   /** The tables of all figures, as Markdown. */
   readonly figures?: string;
 }
@@ -47,26 +58,35 @@ export function writeReview(path: string, review: Review, out: Terminal): void {
   const { chosen, blocks } =
     answer === undefined
       ? picksMarkdown(report, measurements, language)
-      : answerMarkdown(answer, report, measurements, language);
-  const table = keepRows(buildHazardTable(report, measurements), shown, [...named, ...chosen]);
+      : { chosen: [], blocks: answerMarkdown(answer, report, measurements, language) };
+  const table =
+    answer === undefined
+      ? keepRows(buildHazardTable(report, measurements), shown, [...named, ...chosen])
+      : tabulateCandidates(answer.candidates, measurements);
+  const reports = answer?.candidates.flatMap(({ hazards }) => hazards ?? []) ?? (report === undefined ? [] : [report]);
   const sections = {
     choice: blocks,
-    hazards: [
-      ...hazardsMarkdown(table, measurements.system.load.rate, language),
-      ...timeoutNote(out, table).map(escapeMarkdown),
-      ...explainMissingRows(table, [...named, ...chosen], language),
-      ...(report?.neededRepairs ?? []).flatMap((needed) => repairsMarkdown(needed, language)),
-    ],
+    candidates: answer === undefined ? [] : candidatesMarkdown(answer.candidates, answer.choice, language),
+    hazards:
+      table.rows.length === 0
+        ? []
+        : [
+            ...hazardsMarkdown(table, measurements.system.load.rate, language),
+            ...timeoutNote(out, table).map(escapeMarkdown),
+            ...(answer === undefined ? explainMissingRows(table, [...named, ...chosen], language) : []),
+            ...(report?.neededRepairs ?? []).flatMap((needed) => repairsMarkdown(needed, language)),
+          ],
     figures: figures === undefined ? [] : [figures.trimEnd()],
-    assumptions: assumptionsMarkdown(measurements, answer?.defaults, language),
-    replays: listReplays(table.rows, report, language),
+    assumptions: assumptionsMarkdown(measurements, answer, language),
+    replays: listReplays(table.rows, reports, language),
   };
-  const body = (["choice", "hazards", "figures", "assumptions", "replays"] as const).flatMap((name) =>
+  const body = (["choice", "candidates", "hazards", "figures", "assumptions", "replays"] as const).flatMap((name) =>
     sections[name].length === 0 ? [] : [`## ${say(language, `review-heading-${name}`)}`, ...sections[name]],
   );
   // By the first line, a later command knows that it may replace the file.
   const head = [`<!-- faultline review, build ${build} -->`, `# ${say(language, "pick-title")}`];
-  writeOutput(path, withoutDownload(`${[...head, ...body].join("\n\n")}\n`));
+  const warning = review.isInterrupted ? [`**${escapeMarkdown(say(language, "review-interrupted"))}**`] : [];
+  writeOutput(path, withoutDownload(`${[...head, ...warning, ...body].join("\n\n")}\n`));
 }
 
 /** Returns the runs that `start` has saved for the named designs, unless their files or Faultline have changed since. */
@@ -84,6 +104,22 @@ function keepRows(whole: HazardTable, shown: ShownRows, designs: readonly string
   return showRows({ ...whole, rows }, "all");
 }
 
+/** Returns the rows of the candidates alone. A row that was run has the name of the variant with all its settings. */
+function tabulateCandidates(candidates: readonly ExaminedCandidate[], measurements: Measurements): HazardTable {
+  const whole = buildHazardTable(
+    { entries: candidates.flatMap(({ hazards }) => hazards?.entries ?? []) },
+    measurements,
+  );
+  const figures = designRows(measurements, HAZARD_FIGURES);
+  const rows = candidates.flatMap(({ candidate: { topology }, hazards }) => {
+    const row = whole.rows.find((each) => each.topology === (hazards?.entries[0]?.topology ?? topology.id));
+    const cells = row?.cells.map((cell) => ({ ...cell, differs: false })) ?? [];
+    const own = { topology: topology.id, version: undefined, cells };
+    return row === undefined ? [] : { ...row, ...own, figures: figures.find(({ design }) => design === topology.id) };
+  });
+  return { ...whole, rows, recorded: rows.some(({ cells }) => cells.some(({ recorded }) => recorded)) };
+}
+
 function explainMissingRows({ rows }: HazardTable, designs: readonly string[], language: Language): string[] {
   const missing = [...new Set(designs)].filter((design) => rows.every(({ topology }) => topology !== design));
   if (missing.length === 0) return [];
@@ -94,17 +130,19 @@ function explainMissingRows({ rows }: HazardTable, designs: readonly string[], l
   return [`**${escapeMarkdown(sentence)}**`, fenceText(`npx faultline start ${words.join(" ")}`)];
 }
 
-function listReplays(rows: readonly HazardRow[], report: SuiteReport | undefined, language: Language): string[] {
-  const sources = report?.sources?.flatMap(({ path, part }) => (part === undefined ? path : [])) ?? [];
+function listReplays(rows: readonly HazardRow[], reports: readonly SuiteReport[], language: Language): string[] {
+  const sources = reports.flatMap((report) => report.sources ?? []).flatMap(({ path, part }) => (part ? [] : path));
   const found = rows.some(({ topology }) => isOwnDesign(topology)) ? findCommit(sources) : undefined;
   const commandOf = ({ scenario, topology, seed }: CellRun): string => {
     const command = replayCommand(scenario, topology, seed);
     return found?.is === "complete" && isOwnDesign(topology) ? `${command} --at-build ${found.commit}` : command;
   };
+  const commands = rows.flatMap((row) => replaysMarkdown(row, commandOf, language));
+  if (commands.length === 0) return [];
   return [
     escapeMarkdown(say(language, "review-replays", { build })),
     ...(found === undefined ? [] : [escapeMarkdown(describeCommit(found, language))]),
-    ...rows.flatMap((row) => replaysMarkdown(row, commandOf, language)),
+    ...commands,
   ];
 }
 

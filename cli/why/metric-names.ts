@@ -1,8 +1,13 @@
 import { FIGURE_IDS, type FigureId } from "../../evaluation/figures/definitions.ts";
 import { COLUMN_IDS, type ColumnId } from "../../report/comparison/columns.ts";
 
+/** The chance of losing an acknowledged write in a year. It is an estimate from the runs of all failures. */
+export const YEARLY_LOSS = "loss-a-year";
+
+export type ExplainedFigure = FigureId | typeof YEARLY_LOSS;
+
 /** The measured figures by the names that people know them under. */
-const USUAL_FIGURES: ReadonlyMap<string, FigureId> = new Map([
+const USUAL_FIGURES: ReadonlyMap<string, ExplainedFigure> = new Map([
   ["rto", "writes-back"],
   ["rpo", "lost-time"],
   ["throughput", "highest-rate"],
@@ -13,10 +18,11 @@ const USUAL_FIGURES: ReadonlyMap<string, FigureId> = new Map([
   ["read-p99", "read-p99-under-load"],
   ["downtime", "minutes-a-year"],
   ["cost", "monthly-cost"],
+  [YEARLY_LOSS, YEARLY_LOSS],
 ]);
 
 /** All names of measured figures, including their ids. */
-export const FIGURE_NAMES: ReadonlyMap<string, FigureId> = new Map([
+export const FIGURE_NAMES: ReadonlyMap<string, ExplainedFigure> = new Map([
   ...USUAL_FIGURES,
   ...FIGURE_IDS.map((id) => [id, id] as const),
 ]);

@@ -80,6 +80,7 @@ function valueText(out: Terminal, row: DesignRow, id: FigureId): string {
 }
 
 function methodOf({ id, unit, assumes }: Figure): MessageId[] {
+  if (id === "needless-failovers") return ["why-method-needless"];
   if (id === "lost-time" || unit === "count") return ["why-method-loss"];
   if (unit !== "ns") return [`why-method-${unit}`];
   if (id === "replica-age") return ["why-method-age"];
@@ -113,7 +114,11 @@ function saveWorstRun(
     .sort((a, b) => b.badness - a.badness);
   const plan = worst && planOfRun(topology, worst, measurements);
   if (worst === undefined || plan === undefined) return undefined;
-  const path = join(REPORT_FOLDER, "why", `${topology.id.replaceAll(":", "-")}-${worst.experiment}-${worst.seed}.json`);
+  const path = join(
+    REPORT_FOLDER,
+    "why",
+    `${topology.id.replaceAll(":", "-").slice(0, 200)}-${worst.experiment}-${worst.seed}.json`,
+  );
   writeOutput(path, `${JSON.stringify(plan)}\n`);
   return path;
 }

@@ -7,7 +7,10 @@ import { WorkerPool, type SeedThread } from "./worker-pool.ts";
 export type WatchedRunner = (
   plan: Plan,
   maxEvents?: number,
-  more?: Pick<SeedJob, "surveys" | "triesOnce" | "isRepetition" | "followUps" | "ledger" | "measuresCoverage">,
+  more?: Pick<
+    SeedJob,
+    "surveys" | "triesOnce" | "isRepetition" | "followUps" | "ledger" | "measuresCoverage" | "answersOnly"
+  >,
 ) => Promise<SeedResult | undefined>;
 
 /**

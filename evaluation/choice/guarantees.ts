@@ -1,10 +1,12 @@
 /** What a mode guarantees and assumes. Its guarantees are the promises that hunts test, within its fault model. */
 
 import type { Duration } from "../../host/time.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
 import { countTolerated } from "../../topologies/definition/fault-model.ts";
 import { protocolOf } from "../../topologies/definition/protocol.ts";
 import { familyOf } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
+import { parseVariant } from "../../topologies/definition/variant-name.ts";
 import { isSharded, placementOf } from "../deployment.ts";
 import type { Figure } from "../figures/figures.ts";
 import { MAIN_DESIGNS } from "../standard-systems.ts";
@@ -62,18 +64,26 @@ export function guaranteesOf(
   };
 }
 
+/**
+ * Whether a variant goes on alone where its base would wait. Short timers can hide the loss from a hunt, because the
+ * lease ends first, but they do not prevent it. A witness is no such case, because it records who is alone.
+ */
+function givesUpQuorum(topology: Topology): boolean {
+  const { base, changes } = parseVariant(topology.id);
+  if (!protocolOf(topology).runsAlone || changes.some((each) => each.startsWith("witnesses="))) return false;
+  return !protocolOf(topologyNamed(base) ?? topology).runsAlone;
+}
+
 /** A variant has the fault model of its base, even if it reads by a lease. */
 export function reliesOnClocks(topology: Topology): boolean {
   return protocolOf(topology).reads === "lease" || !topology.faultModel.within.has("suspend");
 }
 
-export function durabilityOf(
-  { promises, faultModel }: Topology,
-  failures: readonly FailureKind[],
-): Guarantees["durability"] {
+export function durabilityOf(topology: Topology, failures: readonly FailureKind[]): Guarantees["durability"] {
+  const { promises, faultModel } = topology;
   if (failures.includes("disk") && countTolerated(faultModel, "wipe", Infinity) === 0) return "one-copy";
   const keeps = promises.some((promise) => promise.property === "durable" && promise.except === undefined);
-  return keeps ? "keeps-writes" : "loses-tail";
+  return keeps && !givesUpQuorum(topology) ? "keeps-writes" : "loses-tail";
 }
 
 /**

@@ -5,6 +5,7 @@ import type { ExperimentId } from "../experiments.ts";
 import { costDependsOnLoad } from "../figures/cost.ts";
 import { rtoOf, testedFailures, unverifiedFailures, type FigureId } from "../figures/definitions.ts";
 import { samplesOf, type Figure } from "../figures/figures.ts";
+import { estimateYearlyLoss } from "../figures/yearly-loss.ts";
 import { seedsOf, type Measurements, valuesOf } from "../saved/measurements.ts";
 import { consistencyOf, type FailureKind } from "../system.ts";
 import type { SeedValues } from "../experiment.ts";
@@ -22,6 +23,7 @@ import {
 import { HEADROOM, judgeLimit, type JudgedDesign } from "./judge-limit.ts";
 import { judgeLoss } from "./judge-loss.ts";
 import { findMeasuredLoad, judgeLatency, judgeThroughput, qualifyCost, withSource } from "./judge-other-load.ts";
+import { applyVerdict, findVerdict } from "./judge-verdict.ts";
 import {
   doubtsOf,
   missedBy,
@@ -32,6 +34,7 @@ import {
   type LimitJudgement,
   type Need,
   type NeedJudgement,
+  type RiskJudgement,
   type Witness,
 } from "./judgements.ts";
 import type { KnownFigures } from "./known-figures.ts";
@@ -99,11 +102,13 @@ export class NeedsJudge implements JudgedDesign {
       [...ofFailures, ...ofSites].map((each) => this.waive(each)),
       system,
     );
+    const yearlyLoss = estimateYearlyLoss(topology, this.measurements);
     const completed = (route: Route): Route => ({
       ...route,
       judgements: [
         ...ofLosses,
         ...this.judgeSeveralFailures(),
+        ...judgeRisk(yearlyLoss.chance, needs.lossAYear),
         ...judgeStorage(topology, system),
         ...route.judgements,
         ...budget,
@@ -125,8 +130,12 @@ export class NeedsJudge implements JudgedDesign {
     const guarantees = guaranteesOf(topology, failures, this.figure(rtoOf("machine")), reader);
     const needsAge = consistencyOf(system) === "bounded" && !unstated.includes("consistency");
     const assumesClocks = guarantees.assumesClocks || (needsAge && boundsAgeByClock(topology, reader));
+    const verdict = findVerdict(topology, this.measurements);
     return {
       ...route,
+      judgements: applyVerdict(route.judgements, verdict),
+      verdict,
+      yearlyLoss,
       topology,
       system,
       guarantees: { ...guarantees, assumesClocks },
@@ -291,6 +300,12 @@ export class NeedsJudge implements JudgedDesign {
     const run = findHighest(runs, ({ values }) => valueOf(values));
     return run && { experiment, seed: run.seed };
   }
+}
+
+function judgeRisk(chance: number, limit: number): RiskJudgement[] {
+  return limit === 1
+    ? []
+    : [{ need: "lossAYear", is: chance <= limit ? "met" : "missed", chance, limit, proven: false }];
 }
 
 function findHighest<Item>(items: readonly Item[], valueOf: (item: Item) => number): Item | undefined {

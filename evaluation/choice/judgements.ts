@@ -5,6 +5,8 @@ import type { Topology } from "../../topologies/definition/topology.ts";
 import type { ExperimentId } from "../experiments.ts";
 import type { Figure } from "../figures/figures.ts";
 import type { Robustness } from "../figures/robustness.ts";
+import type { YearlyLoss } from "../figures/yearly-loss.ts";
+import type { Verdict } from "../saved/verdicts.ts";
 import type { Consistency, FailureKind, System } from "../system.ts";
 import type { Guarantees, Reader, ReadPromise } from "./guarantees.ts";
 import type { Load } from "./load-ratios.ts";
@@ -17,6 +19,7 @@ export const NEEDS = [
   "consistency",
   "writesBackWithin",
   "failures",
+  "lossAYear",
   "storage",
   "rate",
   "minutesAYear",
@@ -46,11 +49,15 @@ interface Judged {
   readonly witness?: Witness | undefined;
   /** Whether that run alone proves that the need is missed. Estimates and assumed times of repair never do. */
   readonly proven: boolean;
+  /** What a test has found, if that is why the need is missed. */
+  readonly finding?: Verdict["finding"];
+  /** Set if the promises and the figures meet a need about data, but no complete test has borne the promises out. */
+  readonly isUntested?: true;
 }
 
 /** How a figure of a design compares with its limit. */
 export interface LimitJudgement extends Judged {
-  readonly need: Exclude<Need, "consistency" | "failures" | "storage">;
+  readonly need: Exclude<Need, "consistency" | "failures" | "lossAYear" | "storage">;
   readonly figure: Figure;
   readonly limit: number;
   /** For downtime: the minutes a year that are due to `failure`. */
@@ -102,7 +109,14 @@ export interface StorageJudgement extends Judged {
   readonly limit: number;
 }
 
-export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement | StorageJudgement;
+/** How the estimated chance of a loss in a year compares with its limit. Only a system that has such a limit has it. */
+export interface RiskJudgement extends Judged {
+  readonly need: "lossAYear";
+  readonly chance: number;
+  readonly limit: number;
+}
+
+export type NeedJudgement = LimitJudgement | PromiseJudgement | FailuresJudgement | RiskJudgement | StorageJudgement;
 
 /** A design on the user's machines. Its system may have another number of copies than the user's. */
 export interface Deployed {
@@ -118,6 +132,9 @@ export interface Candidate extends Deployed {
   /** In the order of {@link NEEDS}. */
   readonly judgements: readonly NeedJudgement[];
   readonly cost: Figure;
+  readonly yearlyLoss: YearlyLoss;
+  /** Undefined if the design has not been tested. */
+  readonly verdict: Verdict | undefined;
   /** Stated limits of latency that no run has tested, because the load has too few such operations for a percentile. */
   readonly untested: readonly Need[];
   /** The load of the design's runs, if that is not the system's load. */
@@ -135,7 +152,9 @@ export function isGuarantee({ need }: { readonly need: Need }): boolean {
 }
 
 export function doubtsOf({ judgements }: Pick<Candidate, "judgements">): LimitJudgement[] {
-  return judgements.filter((judgement): judgement is LimitJudgement => judgement.is === "unsure");
+  return judgements.filter(
+    (judgement): judgement is LimitJudgement => judgement.is === "unsure" && "figure" in judgement,
+  );
 }
 
 /** Whether the measured value of a figure is beyond its limit, however robust that result is. */

@@ -5,7 +5,7 @@ import { MILLISECOND, type Duration } from "../../host/time.ts";
 import type { ServiceName } from "../../topologies/definition/placement.ts";
 import { COST_CONSTANTS, costsFor } from "../costs.ts";
 import { commonRoundTripOf, describeSites } from "../sites/describe-sites.ts";
-import { isGroup, readLeaders, readLosses, readSites } from "../sites/read-sites.ts";
+import { isGroup, readLosses, readRoles, readSites } from "../sites/read-sites.ts";
 import { formOneGroup } from "../sites/sites.ts";
 import { withSites } from "../sites/with-sites.ts";
 import { CONSISTENCIES, consistencyOf, DEFAULT_SYSTEM, type Site, type SiteLoss, type System } from "../system.ts";
@@ -34,7 +34,17 @@ import {
 type MistakeKind = "p99" | "more-than-machines" | "one-copy" | "read-age" | "lost" | "lost-twice" | "group" | "unknown";
 type SiteMistakeKind =
   | ("sites" | "site-name" | "unknown-site" | "needs-sites" | "beside-sites" | "empty-site" | "no-machines")
-  | ("clients" | "shares" | "no-trip" | "two-trips" | "own-trip" | "cannot-lead" | "nothing-to-lose")
+  | (
+      | "clients"
+      | "shares"
+      | "no-trip"
+      | "two-trips"
+      | "own-trip"
+      | "cannot-lead"
+      | "no-leader"
+      | "acknowledge"
+      | "nothing-to-lose"
+    )
   | ("many-sites" | "many-machines" | "many-members" | "many-losses" | "copies-with-roles");
 
 /** Something that is wrong with a system file. */
@@ -192,14 +202,13 @@ function addSites(
   const within = given.get("roundTrip.within-zone") ?? plain.roundTrip["within-zone"];
   const sites = readSites(content, { within, between }, mistakes);
   if (sites === undefined) return { ...plain, machines: DEFAULT_SYSTEM.machines };
-  const [leader, of] = [placement.get("leader"), placement.get("needs.siteLoss.of")];
-  const leaders = leader === undefined ? [] : readLeaders(leader, sites, mistakes);
+  const of = placement.get("needs.siteLoss.of");
   const siteLoss: SiteLoss = {
     ...Object.fromEntries(lossNeeds.map(([name, { path }]) => [name, given.get(path)])),
     ...(of !== undefined && { of: readLosses(of, sites, mistakes) }),
   };
   const needs = { ...plain.needs, ...(Object.keys(siteLoss).length > 0 && { siteLoss }) };
-  const preferring = { ...plain, ...(leaders.length > 0 && { leader: leaders }), needs };
+  const preferring = { ...plain, ...readRoles(Object.fromEntries(placement), sites, mistakes), needs };
   let system = withSites(preferring, sites, given.get("machines.copies"));
   const { count, copies } = system.machines;
   if (copies < count && formOneGroup(sites)) {

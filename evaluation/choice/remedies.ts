@@ -106,11 +106,12 @@ export function looserNeeds(
 }
 
 /**
- * Returns the relaxed needs that a design would meet; an empty list if its throughput or its storage is too small, or
- * if it can lose all data.
+ * Returns the relaxed needs that a design would meet; an empty list if its throughput or its storage is too small,
+ * if it can lose all data, or if it breaks a promise.
  */
 function loosened(judgement: NeedJudgement, candidate: Candidate): SystemChange[] {
   const { system } = candidate;
+  if (judgement.finding !== undefined) return [];
   if (!("sites" in judgement)) return loosenedNeed(judgement, candidate);
   const changes = loosenedNeed(judgement, { ...candidate, system: { ...system, needs: siteLossNeedsOf(system) } });
   return changes.map(({ field, value }) => ({
@@ -135,6 +136,10 @@ function loosenedNeed(judgement: NeedJudgement, { topology, readsFrom, system }:
     return [{ field: fieldAt("needs.consistency"), value }, ...ofAge];
   }
   if (judgement.need === "storage") return [];
+  if (judgement.need === "lossAYear") {
+    const field = fieldAt("needs.lossAYear");
+    return [{ field, value: rounded(field, judgement.chance) }];
+  }
   const { need, figure } = judgement;
   if (need === "rate" || figure.value === Infinity) return [];
   if (judgement.inOneZone === true) return [{ field: fieldAt("needs.lostTime"), value: replication.lag }];

@@ -51,7 +51,7 @@ const AMOUNT_UNITS: Readonly<Record<Quantity, Readonly<Record<string, number>>>>
  * as 10,000 and 1,250,000.
  */
 const AMOUNT =
-  /^(\d+(?:\.\d+)?|[1-9]\d{0,2}(?:[ _]\d{3})+|[1-9]\d{0,2}(?:,\d{3}){2,}|[1-9]\d{0,2},000)\s*([a-z%/千万亿]*)$/i;
+  /^(\d+(?:\.\d+)?(?:e-\d+)?|[1-9]\d{0,2}(?:[ _]\d{3})+|[1-9]\d{0,2}(?:,\d{3}){2,}|[1-9]\d{0,2},000)\s*([a-z%/千万亿]*)$/i;
 
 /**
  * A value in a system file. Durations have a unit there; a {@link System} has them in nanoseconds. A consistency is a
@@ -113,6 +113,7 @@ export const SYSTEM_FIELDS: readonly Field[] = [
   ...fields("duration", MILLISECOND, 365 * DAY, "needs.writesBackWithin"),
   // A majority of the most copies that a system may have remains after five failures.
   ...fields("whole", 1, 5, "needs.failures"),
+  ...fields("number", 0, 1, "needs.lossAYear"),
   ...fields("number", 0, MINUTES_A_YEAR, "needs.minutesAYear"),
   ...fields("number", 0, 1_000_000_000_000, "needs.budget"),
   ...fields("number", 0, 100_000, ...Object.keys(DEFAULT_SYSTEM.failuresAYear).map((kind) => `failuresAYear.${kind}`)),
@@ -145,8 +146,14 @@ export const SITE_LOSS_FIELDS = (["lost", "lostTime", "writesBackWithin"] as con
 /** The fields that follow from the sites, so that a file with sites may not state them. */
 export const SUMMARIES: readonly string[] = ["machines.count", "machines.zones", "roundTrip.client-primary"];
 
-/** The fields whose values contain names of sites. */
-export const PLACEMENT_PATHS: readonly string[] = ["sites", "leader", "needs.siteLoss.of"];
+/** The fields that say where things are. Their values are no numbers. */
+export const PLACEMENT_PATHS: readonly string[] = [
+  "sites",
+  "leader",
+  "neverLeader",
+  "acknowledge",
+  "needs.siteLoss.of",
+];
 
 /** The paths of all that a system file may state. */
 export const FILE_PATHS: readonly string[] = [
@@ -222,6 +229,7 @@ const QUANTITIES: Readonly<Record<string, Quantity>> = {
   "load.rate": "rate",
   "load.bytes": "bytes",
   "load.cached": "share",
+  "needs.lossAYear": "share",
   "needs.budget": "money",
   [SITE_FIELDS.clients.path]: "weight",
   ...Object.fromEntries(Object.keys(DEFAULT_SYSTEM.prices).map((name) => [`prices.${name}`, "money"])),

@@ -1,6 +1,7 @@
 import { MINUTE } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { exposureOf, frequencyOf } from "../deployment.ts";
+import { DISTURBANCE_KINDS } from "../disturbances.ts";
 import type { ExperimentId } from "../experiments.ts";
 import { seedsOf, type Measurements, valuesOf } from "../saved/measurements.ts";
 import type { FailureKind } from "../system.ts";
@@ -103,6 +104,12 @@ export const DEFINITIONS = {
   "rto-link": value("link", "down"),
   "rto-storageServer": value("storageServer", "down"),
   "rto-zone": value("zone", "down"),
+
+  "needless-failovers": {
+    unit: "count",
+    from: () => ["disturbances"],
+    of: (runs) => DISTURBANCE_KINDS.reduce((sum, kind) => sum + (runs.get("disturbances")?.[kind] ?? 0), 0),
+  },
 
   "lost-time": loss("lostTime", "ns"),
   "lost-writes": lostWrites,

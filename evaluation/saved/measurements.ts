@@ -2,12 +2,13 @@ import * as v from "valibot";
 import { natural } from "../../runs/plans/basic-schemas.ts";
 import { LIMITS, type Limit } from "../budget.ts";
 import { BOUNDS, SINGLE_VARIATIONS, type Variation } from "../costs.ts";
-import { EXPERIMENT_IDS, type ExperimentId } from "../experiments.ts";
+import { ALL_EXPERIMENT_IDS, type ExperimentId } from "../experiments.ts";
 import { SIZES, type Size } from "../scale.ts";
 import { systemSchema } from "../system-schema.ts";
 import type { System } from "../system.ts";
 import type { SeedValues } from "../experiment.ts";
 import { outlineSchema, type Outline } from "./outline.ts";
+import { verdictSchema, type Verdict } from "./verdicts.ts";
 import { isVariant } from "../../topologies/definition/variant-name.ts";
 
 /**
@@ -31,6 +32,8 @@ export interface Measurements {
   readonly designs?: readonly Outline[] | undefined;
   /** The series that have no values, because a run has exhausted its budget. Missing if there are none. */
   readonly exhausted?: readonly ExhaustedRun[] | undefined;
+  /** What tests with the settings of this system have shown. Missing if there were none, and in older files. */
+  readonly verdicts?: readonly Verdict[] | undefined;
   /** For each design, if the system has been given another load since the runs. No file contains it. */
   readonly estimates?: ReadonlyMap<string, LoadEstimate>;
   /** What the formula gives for the series that have no runs. No file contains it. */
@@ -215,7 +218,7 @@ export function withOnlyOwn({ designs = [], ...rest }: Measurements, named: read
 
 const seriesEntries = {
   design: v.string(),
-  experiment: v.picklist(EXPERIMENT_IDS),
+  experiment: v.picklist(ALL_EXPERIMENT_IDS),
   variation: v.exactOptional(v.picklist([...BOUNDS, ...SINGLE_VARIATIONS])),
   build: v.string(),
 };
@@ -228,6 +231,7 @@ export const measurementsSchema: v.GenericSchema<unknown, Measurements> = v.pipe
     system: systemSchema,
     size: v.optional(v.picklist([...SIZES, "burst"]), "burst"),
     designs: v.exactOptional(v.array(outlineSchema)),
+    verdicts: v.exactOptional(v.array(verdictSchema)),
     exhausted: v.exactOptional(
       v.array(
         v.object({ ...seriesEntries, seed: natural, limit: v.picklist(LIMITS), amount: natural, factor: natural }),

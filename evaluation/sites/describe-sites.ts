@@ -15,7 +15,14 @@ export function commonRoundTripOf(sites: readonly Site[]): Duration | undefined 
 }
 
 /** Returns the values of the fields of a system file that concern sites, by their paths. */
-export function describeSites({ sites, leader, needs: { siteLoss } }: System): [path: string, value: unknown][] {
+export function describeSites(system: System): [path: string, value: unknown][] {
+  const {
+    sites,
+    leader,
+    neverLeader,
+    acknowledge,
+    needs: { siteLoss },
+  } = system;
   if (sites === undefined) return [];
   const common = commonRoundTripOf(sites);
   const clients = describeClients(sites.map((site) => site.clients));
@@ -29,6 +36,8 @@ export function describeSites({ sites, leader, needs: { siteLoss } }: System): [
   const values: [string, unknown][] = [
     ["sites", Object.fromEntries(described)],
     ["leader", leader],
+    ["neverLeader", neverLeader],
+    ["acknowledge", acknowledge],
     ["roundTrip.node-node", common && valueText(SITE_FIELDS.to, common)],
     ...SITE_LOSS_FIELDS.map(([name, field]): [string, unknown] => {
       const value = siteLoss?.[name];

@@ -11,6 +11,8 @@ export interface Arrangement {
   readonly members: readonly Member[];
   /** Witnesses count only towards a majority, and standbys never count. */
   readonly writeQuorum: Protocol["writeQuorum"];
+  /** Whether only members at another site than the leader's count towards a quorum of two. Default false. */
+  readonly spansSites?: boolean;
   /** Who answers a read: the leader alone, the leader after it has heard from a majority, or the nearest copy. */
   readonly reads: "leader" | "majority" | "nearest";
   /** The time to store a write durably, if it is not the median sync of the machines' own disks. */
@@ -71,12 +73,16 @@ export function estimateSites(
   const acknowledging = countAcknowledging(writeQuorum, members);
   // At worst, the witnesses and the members at the lost sites were the first to acknowledge a write.
   const withoutCopy = listAsked(writeQuorum, members).filter((each) => !isVoter(each) || isLost(each));
-  const canAcknowledge = listAsked(writeQuorum, remaining).length >= acknowledging;
+  const countSites = (some: readonly Member[]): number => new Set(some.filter(isVoter).map(({ site }) => site)).size;
+  const spansSites = arrangement.spansSites === true;
+  const canAcknowledge = spansSites
+    ? countSites(remaining) > 1
+    : listAsked(writeQuorum, remaining).length >= acknowledging;
   const needed = canAcknowledge ? acknowledging : countAcknowledging(writeQuorum, remaining);
   return {
     hasQuorum: 2 * remaining.filter(votes).length > members.filter(votes).length,
     canAcknowledge,
-    keepsWrites: !losesLeader || acknowledging > withoutCopy.length,
+    keepsWrites: !losesLeader || (spansSites ? countSites(withoutCopy) < 2 : acknowledging > withoutCopy.length),
     losesLeader,
     remaining,
     service:
@@ -105,10 +111,11 @@ function countAcknowledging(writeQuorum: Arrangement["writeQuorum"], members: re
 
 /** A write takes the trip to the leader, the leader's trip to the last member that it needs, and a sync. */
 function estimateService(system: System, arrangement: Arrangement, leader: string, acknowledging: number): Service {
-  const { members, writeQuorum, reads, sync = system.disk.sync.p50 } = arrangement;
+  const { members, writeQuorum, spansSites = false, reads, sync = system.disk.sync.p50 } = arrangement;
   const { costs, load, disk } = system;
   const sites = sitesOf(system);
-  const trip = tripsFromLeader(sites, leader, listAsked(writeQuorum, members))[acknowledging - 2];
+  const asked = listAsked(writeQuorum, members).filter(({ site }) => !spansSites || site !== leader);
+  const trip = tripsFromLeader(sites, leader, asked)[acknowledging - 2];
   const exchange = trip ?? 0;
   // A primary streams only what it has synced, whereas the leader of a majority syncs while its followers do.
   const syncs = trip === undefined || writeQuorum === "majority" ? 1 : 2;

@@ -4,7 +4,7 @@ import { toHalfWidth } from "../../checkers/text/full-width.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Mistake } from "../choice/read-system.ts";
 import { fieldAt, parseValue, rangeOf, SITE_FIELDS, valueText, type Field } from "../choice/system-fields.ts";
-import type { Site } from "../system.ts";
+import type { Site, System } from "../system.ts";
 import { formOneGroup, machinesAt } from "./sites.ts";
 
 export const MAX_SITES = 12;
@@ -155,13 +155,27 @@ function checkMachines(sites: readonly Site[]): Mistake[] {
   return mistakes;
 }
 
-/** Reads the field `leader`: a site, or a list of sites. */
-export function readLeaders(content: unknown, sites: readonly Site[], mistakes: Mistake[]): string[] {
-  const named = findSites(content, "leader", sites, mistakes);
-  for (const { name } of named.filter(({ machines }) => machines === 0)) {
+/** Reads the fields `leader` and `neverLeader`, each a site or a list of sites, and the field `acknowledge`. */
+export function readRoles(
+  { leader = [], neverLeader = [], acknowledge }: Readonly<Record<string, unknown>>,
+  sites: readonly Site[],
+  mistakes: Mistake[],
+): Pick<System, "leader" | "neverLeader" | "acknowledge"> {
+  const preferred = findSites(leader, "leader", sites, mistakes);
+  const barred = findSites(neverLeader, "neverLeader", sites, mistakes);
+  for (const { name } of preferred.filter(({ machines }) => machines === 0))
     mistakes.push({ id: "system-file-cannot-lead", params: { place: "leader", name } });
-  }
-  return named.map(({ name }) => name);
+  const voting = sites.filter(({ machines }) => machines > 0);
+  const mayBar = voting.some((site) => !barred.includes(site)) && !preferred.some((site) => barred.includes(site));
+  if (!mayBar) mistakes.push({ id: "system-file-no-leader", params: { place: "neverLeader" } });
+  const spansSites = acknowledge === "other-site" && voting.length > 1;
+  if (acknowledge !== undefined && !spansSites)
+    mistakes.push({ id: "system-file-acknowledge", params: { place: "acknowledge" } });
+  return {
+    ...(preferred.length > 0 && { leader: preferred.map(({ name }) => name) }),
+    ...(barred.length > 0 && mayBar && { neverLeader: barred.map(({ name }) => name) }),
+    ...(spansSites && { acknowledge }),
+  };
 }
 
 /** Reads the field `needs.siteLoss.of`: a list of sites and groups of sites, or how many sites may be lost at once. */

@@ -105,6 +105,10 @@ export function tripsFromLeader(sites: readonly Site[], leader: string, members:
   return others.map(({ site }) => roundTripBetween(sites, leader, site)).sort((a, b) => a - b);
 }
 
+export function isBarred({ neverLeader = [] }: System, site: string): boolean {
+  return neverLeader.includes(site);
+}
+
 /** Returns all sites that can have the leader: those that the system prefers, and then the others, the best first. */
 export function leaderSitesOf(system: System): string[] {
   if (system.sites === undefined) return zonesOf(system).flatMap(({ name, machines }) => (machines > 0 ? [name] : []));
@@ -118,7 +122,7 @@ export function leaderSitesOf(system: System): string[] {
 function rankLeaders(system: System): string[] {
   const sites = system.sites ?? zonesOf(system);
   const clients = sites.filter((site) => site.clients > 0);
-  const candidates = sites.filter(({ machines }) => machines > 0);
+  const candidates = sites.filter(({ name, machines }) => machines > 0 && !isBarred(system, name));
   const rated = candidates.map(({ name }) => {
     const members = placeMembers(sites, [name]).slice(0, system.machines.copies);
     const voting = members.filter(({ role }) => role !== "standby");
@@ -139,13 +143,17 @@ function rankLeaders(system: System): string[] {
  */
 export function lossesOf(system: System): readonly (readonly string[])[] {
   const used = sitesOf(system).filter((site) => machinesAt(site) > 0);
-  const isAsked = system.needs.siteLoss !== undefined || (used.length > 1 && system.failuresAYear.zone > 0);
+  const isAsked =
+    (system.needs.siteLoss ?? system.acknowledge) !== undefined || (used.length > 1 && system.failuresAYear.zone > 0);
   return system.needs.siteLoss?.of ?? (isAsked ? used.map(({ name }) => [name]) : []);
 }
 
-/** Returns the needs that hold when a site is lost. An RPO in `siteLoss` replaces both forms of the usual one. */
-export function siteLossNeedsOf({ needs }: Pick<System, "needs">): System["needs"] {
+/**
+ * Returns the needs that hold when a site is lost. An RPO in `siteLoss` replaces both forms of the usual one. A write that
+ * another site must acknowledge may not be lost with a site.
+ */
+export function siteLossNeedsOf({ needs, acknowledge }: Pick<System, "needs" | "acknowledge">): System["needs"] {
   const { lost, lostTime, writesBackWithin = needs.writesBackWithin } = needs.siteLoss ?? {};
-  const rpo = (lost ?? lostTime) === undefined ? {} : { lost: lost ?? 0, lostTime: lostTime ?? 0 };
+  const rpo = (lost ?? lostTime ?? acknowledge) === undefined ? {} : { lost: lost ?? 0, lostTime: lostTime ?? 0 };
   return { ...needs, ...rpo, writesBackWithin };
 }

@@ -34,7 +34,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const usual = findDefaultPick(picks, report)?.chosen.topology.id;
   const whole = useMemo(() => buildHazardTable(report, measured), [report, measured]);
   const whatIf = useWhatIf(report, measured, whole);
-  const isFull = page.settings["modes"] === "all" || "what-if" in page.settings;
+  const isFull = page.settings["modes"] === "all" || "what-if" in page.settings || "curve" in page.settings;
   const headline = ownHeadline(whole.rows, page.language.value);
   const ownHead =
     headline === undefined ? undefined : (
@@ -82,7 +82,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
 /** Leads from the first screen to the full table, and back. */
 function TableLink({ isFull }: { readonly isFull: boolean }) {
   const page = usePage();
-  const { modes: _modes, "what-if": _variants, ...kept } = page.settings;
+  const { modes: _modes, "what-if": _variants, curve: _curve, ...kept } = page.settings;
   const address = formatRoute({ at: "comparison", settings: isFull ? kept : { ...kept, modes: "all" } });
   return (
     <a class="comparison-other" href={address} onClick={() => scrollTo(0, 0)}>

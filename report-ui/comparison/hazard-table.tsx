@@ -16,8 +16,10 @@ import {
 import { columnGroups, hazardSummary } from "../../report/hazard-text.ts";
 import { topologies } from "../../topologies/families.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
+import { withoutChanges } from "../../topologies/definition/variant-name.ts";
 import type { SystemName } from "../decision/question.ts";
 import { usePage, type Page } from "../shell/page.ts";
+import { CurveCharts } from "./curve-charts.tsx";
 import { BrokenPromises, Cell, Changes, FigureLink, PendingCell, Unmeasured } from "./table-cells.tsx";
 import { useArrowKeys } from "./use-arrow-keys.ts";
 import type { WhatIf } from "./use-what-if.ts";
@@ -39,7 +41,7 @@ interface Props {
   readonly picked: readonly string[];
   /** The pick for a reader who is unsure. */
   readonly defaultPick: string | undefined;
-  readonly whatIf: Pick<WhatIf, "variants" | "add" | "remove">;
+  readonly whatIf: Pick<WhatIf, "variants" | "add" | "remove" | "curve" | "vary" | "system">;
 }
 
 /** Shows what happened to the data of each design under each hazard, and its main figures. */
@@ -63,10 +65,16 @@ export function HazardTable({ table, system, picked, defaultPick, whatIf }: Prop
       focusBase(row);
       setOpened(undefined);
     };
-    const hasForm = opened && row === table.rows.findLast(({ base, topology }) => (base ?? topology) === opened.id);
+    const isLastOf = ({ id }: Topology): boolean =>
+      row === table.rows.findLast(({ base, topology }) => (base ?? topology) === withoutChanges(id));
+    const { curve, add, vary } = whatIf;
+    const hasCurve = curve !== undefined && "points" in curve && isLastOf(curve.design);
     return [
       ...(isSimulated(row) ? [<SimulationNote key={`note ${row.topology}`} row={row} remove={remove} />] : []),
-      ...(hasForm ? [<WhatIfForm key={`form ${opened.id}`} design={opened} add={whatIf.add} close={close} />] : []),
+      ...(opened && isLastOf(opened)
+        ? [<WhatIfForm key={`form ${opened.id}`} design={opened} add={add} vary={vary} close={close} />]
+        : []),
+      ...(hasCurve ? [<CurveCharts key="curve" curve={curve} system={whatIf.system} systemName={system} />] : []),
     ];
   };
   return (

@@ -1,5 +1,6 @@
 import { useEffect, useMemo } from "preact/hooks";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
+import type { System } from "../../evaluation/system.ts";
 import { describeVariantError } from "../../explain/describe-setting.ts";
 import type { Message } from "../../host/text/message.ts";
 import { checkedMessage } from "../../messages/english.ts";
@@ -10,6 +11,7 @@ import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { withoutChanges } from "../../topologies/definition/variant-name.ts";
 import { usePage } from "../shell/page.ts";
+import { formatCurve, readCurve, type Curve } from "./curve.ts";
 
 /** The variants that the reader has added to the table of hazards. The address of the page lists them. */
 export interface WhatIf {
@@ -21,6 +23,12 @@ export interface WhatIf {
   readonly mistakes: readonly Mistake[];
   readonly add: (variant: string) => void;
   readonly remove: (variant: string) => void;
+  /** The curve that the address asks for, or why there is none. */
+  readonly curve: Curve | Message | undefined;
+  /** Asks for the curve of a setting. Returns why there can be none. */
+  readonly vary: (variant: string, name: string, range: string) => Message | undefined;
+  /** The system on which curves are measured. */
+  readonly system: System;
 }
 
 interface Mistake {
@@ -56,7 +64,21 @@ export function useWhatIf(
   const names = asked.map((each) => (typeof each === "string" ? each : each.name));
   const list = (next: readonly string[]): void =>
     page.set({ modes: "all", "what-if": [...new Set(next)].join(";") || undefined });
+  const { system } = measured;
+  const curveSetting = page.settings["curve"];
+  const curve = useMemo(
+    () => (curveSetting === undefined ? undefined : readCurve(curveSetting, system)),
+    [curveSetting, system],
+  );
   return {
+    curve,
+    system,
+    vary(...parts) {
+      const read = readCurve(formatCurve(...parts), system);
+      if (!("points" in read)) return read;
+      page.set({ modes: "all", curve: formatCurve(...parts) });
+      return undefined;
+    },
     table,
     variants,
     mistakes: asked.filter((each) => typeof each !== "string"),

@@ -1,4 +1,5 @@
 import { useEffect, useRef, useState } from "preact/hooks";
+import { isOfLayout } from "../../evaluation/variants/deployed.ts";
 import { describeAllowed, describeMeaning, describeVariantError } from "../../explain/describe-setting.ts";
 import type { Message } from "../../host/text/message.ts";
 import { fullName } from "../../messages/design-names.ts";
@@ -16,6 +17,7 @@ import {
 import { variantOf } from "../../scenarios/definition/variants.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { usePage } from "../shell/page.ts";
+import { CURVE_FIELDS, CurveFields } from "./curve-form.tsx";
 
 interface ButtonProps {
   readonly row: HazardRow;
@@ -45,11 +47,13 @@ export function WhatIfButton({ row, opened, setOpened }: ButtonProps) {
 interface Props {
   readonly design: Topology;
   readonly add: (variant: string) => void;
+  /** Asks for the curve of a setting. Returns why there can be none. */
+  readonly vary: (variant: string, name: string, range: string) => Message | undefined;
   readonly close: () => void;
 }
 
 /** Lets the reader change the switches and settings of a design, and asks for the row of that variant. */
-export function WhatIfForm({ design, add, close }: Props) {
+export function WhatIfForm({ design, add, vary, close }: Props) {
   const page = usePage();
   const form = useRef<HTMLFormElement>(null);
   const [problem, setProblem] = useState<Message>();
@@ -61,14 +65,23 @@ export function WhatIfForm({ design, add, close }: Props) {
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
     try {
-      const changes = listChanges(design, [...main, ...advanced], new FormData(event.target as HTMLFormElement));
-      if (changes.length > 0) add(variantOf(design, changes).id);
-      setProblem(changes.length > 0 ? undefined : checkedMessage("what-if-unchanged"));
+      const fields = new FormData(event.target as HTMLFormElement, event.submitter);
+      const changes = listChanges(design, [...main, ...advanced], fields);
+      const variant = changes.length === 0 ? design.id : variantOf(design, changes).id;
+      const [name = "", from, to] = (["name", "from", "to"] as const).map(
+        (each) => fields.get(CURVE_FIELDS[each]) as string,
+      );
+      if (fields.has(CURVE_FIELDS.button)) setProblem(vary(variant, name, `${from}..${to}`));
+      else {
+        if (changes.length > 0) add(variant);
+        setProblem(changes.length > 0 ? undefined : checkedMessage("what-if-unchanged"));
+      }
     } catch (error) {
       if (!(error instanceof VariantError)) throw error;
       setProblem(describeVariantError(design.id, error));
     }
   };
+  const isVariable = ({ name, usual }: Parameter): boolean => typeof usual === "number" && !isOfLayout(design, name);
   const title = page.say("what-if-title", { design: fullName(design.id, page.language.value) });
   return (
     <form
@@ -100,6 +113,7 @@ export function WhatIfForm({ design, add, close }: Props) {
           {problem && page.words(problem)}
         </span>
       </p>
+      <CurveFields parameters={[...main, ...advanced].filter(isVariable)} />
     </form>
   );
 }

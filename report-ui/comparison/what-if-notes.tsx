@@ -32,12 +32,18 @@ export function SimulationNote({ row, remove }: { readonly row: HazardRow; reado
 }
 
 /** Says why variants in the address have no row. */
-export function AddressMistakes({ whatIf: { mistakes, remove } }: { readonly whatIf: WhatIf }) {
+export function AddressMistakes({ whatIf: { mistakes, remove, curve } }: { readonly whatIf: WhatIf }) {
   const page = usePage();
-  return mistakes.map(({ name, problem }) => (
+  const all = [
+    ...mistakes.map((each) => ({ ...each, drop: () => remove(each.name) })),
+    ...(curve === undefined || "points" in curve
+      ? []
+      : [{ name: "", problem: curve, drop: () => page.set({ curve: undefined }) }]),
+  ];
+  return all.map(({ name, problem, drop }) => (
     <p key={name} role="alert" class="what-if-actions what-if-mistake">
       <span class="bad">{page.say("what-if-mistake", { problem: page.words(problem) })}</span>
-      <button type="button" onClick={() => remove(name)}>
+      <button type="button" onClick={drop}>
         {page.say("what-if-remove")}
       </button>
     </p>

@@ -3,8 +3,11 @@ import type { Choice } from "../../evaluation/choice/choose.ts";
 import { NEEDS, type Candidate, type Need, type NeedJudgement } from "../../evaluation/choice/judgements.ts";
 import { findRunsOf } from "../../evaluation/choice/other-copies.ts";
 import { costDependsOnLoad } from "../../evaluation/figures/cost.ts";
+import type { Source } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { shippedCopiesOf } from "../../evaluation/saved/shipped.ts";
+import { formatCommand } from "../../explain/replay-command.ts";
+import { chanceText } from "../../report/choice/evidence.ts";
 import { achievedText, reasonText } from "../../report/choice/reason.ts";
 import { machinesText } from "../../report/designs/conditions.ts";
 import { designRows, figureIn } from "../../report/designs/design-rows.ts";
@@ -22,6 +25,7 @@ const HEADS = {
   consistency: "head-measured-primary-reads",
   writesBackWithin: "choice-need-writesBackWithin",
   failures: "head-failures",
+  lossAYear: "head-loss-a-year",
   storage: "head-storage",
   rate: "head-measured-highest-rate",
   minutesAYear: "head-measured-minutes-a-year",
@@ -47,7 +51,10 @@ export function Candidates({
     ...tooLarge.map(({ id }) => ({ id, reason: page.say("needs-more-machines") })),
   ];
   const needs = NEEDS.filter(
-    (need) => need === "budget" || candidates.some(({ judgements }) => judgements.some((each) => each.need === need)),
+    (need) =>
+      need === "budget" ||
+      need === "lossAYear" ||
+      candidates.some(({ judgements }) => judgements.some((each) => each.need === need)),
   );
   return (
     <section class="candidates">
@@ -99,7 +106,7 @@ export function Candidates({
         {page.say(isInDollars(system) ? "decide-prices-dollars" : "decide-prices", {
           price: system.prices.machineMonth,
         })}{" "}
-        {measurements.size !== "burst" && page.say("decide-runs-about")}
+        {page.say("yearly-assumptions")} {measurements.size !== "burst" && page.say("decide-runs-about")}
       </p>
     </section>
   );
@@ -117,6 +124,7 @@ function NeedCell({
   const page = usePage();
   const language = page.language.value;
   const judgement = candidate.judgements.find((each) => each.need === need);
+  if (judgement === undefined && need === "lossAYear") return <YearlyLossCell candidate={candidate} />;
   if (judgement === undefined && need !== "budget") return <td>{page.say("measured-untested")}</td>;
   if (judgement === undefined) {
     const isScaled = candidate.measuredLoad !== undefined && costDependsOnLoad(candidate.topology, measurements.system);
@@ -128,7 +136,7 @@ function NeedCell({
     );
   }
   const value = achievedText(judgement, language);
-  const source = "figure" in judgement ? (judgement.isMedian ? "median" : judgement.figure.source) : "counted";
+  const source = sourceOf(judgement);
   const origin = judgement.need !== "consistency" && source !== "simulation" && (
     <small>
       {page.say(`cell-${source}`, {
@@ -155,8 +163,25 @@ function NeedCell({
           <summary class="bad">✘ {value}</summary>
         )}
         {reasonText(judgement, language)} {run !== undefined && <a href={run}>{page.say("decide-run")}</a>}
+        {judgement.finding && <code>{formatCommand("replay", ...judgement.finding.replay)}</code>}
       </details>
       {origin}
+    </td>
+  );
+}
+
+function sourceOf(judgement: NeedJudgement): Source | "median" | "counted" {
+  if (!("figure" in judgement)) return judgement.need === "lossAYear" ? "formula" : "counted";
+  return judgement.isMedian ? "median" : judgement.figure.source;
+}
+
+function YearlyLossCell({ candidate: { yearlyLoss, verdict } }: { readonly candidate: Candidate }) {
+  const page = usePage();
+  if (verdict?.is === "broken") return <td>–</td>;
+  return (
+    <td>
+      {chanceText(yearlyLoss.chance, page.language.value)}
+      <small>{page.say("cell-formula")}</small>
     </td>
   );
 }

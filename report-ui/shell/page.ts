@@ -10,7 +10,7 @@ import type { ShownRun } from "../../report/hunt/shown-run.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { SimulatedRows } from "../comparison/simulated-rows.ts";
-import { Confirmation } from "../decision/sites/confirmation.ts";
+import { Measurer } from "../engine-room/measurer.ts";
 import type { RunSubject } from "../engine-room/messages.ts";
 import type { CellEngine, Engine, LiveEngine, MeasuringEngine, Referee } from "../engine-room/engine.ts";
 import { withSavedRuns } from "../engine-room/saved-runs.ts";
@@ -54,7 +54,9 @@ export class Page {
   /** The rows that the reader has added to the table of hazards. They outlast the screen of the table. */
   readonly simulated: SimulatedRows;
   /** The runs that confirm the answer for the reader's sites. */
-  readonly confirmation: Confirmation;
+  readonly confirmation: Measurer;
+  /** The runs behind the curve of a setting. */
+  readonly curve: Measurer;
   readonly run: RunSession;
   readonly savedRuns: readonly PackedRun[];
   readonly shownRuns: readonly ShownRun[];
@@ -87,7 +89,8 @@ export class Page {
     this.live = makeEngine();
     this.referee = makeEngine();
     this.simulated = new SimulatedRows(makeEngine());
-    this.confirmation = new Confirmation(makeEngine(), build);
+    this.confirmation = new Measurer(makeEngine(), build);
+    this.curve = new Measurer(makeEngine(), build);
     this.run = new RunSession(this.engine, this.language);
     this.current = signal(parseRoute(location.hash));
     addEventListener("hashchange", () => (this.current.value = parseRoute(location.hash)));

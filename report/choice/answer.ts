@@ -1,6 +1,13 @@
 /** The answer to "Which design suits my needs?", which the terminal and the page share. */
 
-import { isRuledOut, rivalOf, type Choice, type Standing } from "../../evaluation/choice/choose.ts";
+import {
+  findTie,
+  isRuledOut,
+  rivalOf,
+  type Choice,
+  type PreferenceRule,
+  type Standing,
+} from "../../evaluation/choice/choose.ts";
 import { findClosest, listMissed } from "../../evaluation/choice/closest.ts";
 import { doubtsOf, judgementOf, type Candidate, type Need } from "../../evaluation/choice/judgements.ts";
 import { findLargerStandardSystem } from "../../evaluation/choice/larger-standard-system.ts";
@@ -10,6 +17,7 @@ import { untestedRemedies } from "../../evaluation/choice/remedies.ts";
 import { isSharded, machinesOf, readsAtAnyNode, replicasOf } from "../../evaluation/deployment.ts";
 import { roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
+import { settingsText, verdictText, yearlyLossText } from "./evidence.ts";
 import { latencyPriceText } from "./latency-price.ts";
 import { flawText, nameWithCopies, shortReasonText } from "./reason.ts";
 import { nextStepText } from "./recommendation.ts";
@@ -17,13 +25,29 @@ import { clientsText, describeRebuild, risksOf } from "./risks.ts";
 import { alternativeTexts } from "./verdicts.ts";
 
 /** The labelled parts of an answer, in the order in which they are shown. The message `answer-PART` is the label. */
-export const ANSWER_PARTS = ["reason", "routing", "risk", "rebuild", "clients", "untried"] as const;
+export const ANSWER_PARTS = [
+  "reason",
+  "settings",
+  "tested",
+  "routing",
+  "risk",
+  "yearly",
+  "rebuild",
+  "clients",
+  "untried",
+] as const;
 
 export interface AnswerText {
   /** Names the design to choose, or says that there is none. */
   readonly headline: string;
   /** Undefined if too little has been measured for an answer. */
   readonly reason: string | undefined;
+  /** The operator's settings with which the design was measured. */
+  readonly settings?: string | undefined;
+  /** What the hazards and a hunt have shown. */
+  readonly tested?: string;
+  /** The chance of losing an acknowledged write in a year. */
+  readonly yearly?: string;
   /** Where to send reads. Undefined if the design or the load leaves nothing to choose. */
   readonly routing?: string | undefined;
   /** The gravest risk of the chosen design. */
@@ -59,7 +83,10 @@ export function answerText(choice: Choice, language: Language, nameOf: NameOf = 
     headline: say(language, "headline-plain", {
       design: nameWithCopies(nameOf(chosen.topology.id), chosen, system, language),
     }),
-    reason: becauseText(chosen, choice, language, nameOf),
+    reason: withTie(becauseText(chosen, choice, language, nameOf), choice, language, nameOf),
+    settings: settingsText(chosen, language),
+    tested: verdictText(chosen, language),
+    yearly: yearlyLossText(chosen, language),
     routing: routingText(chosen, language),
     risk,
     rebuild: rebuild?.isLong === true ? rebuild.text : undefined,
@@ -71,7 +98,8 @@ export function answerText(choice: Choice, language: Language, nameOf: NameOf = 
 
 /** Says why the design was chosen over simpler designs, and why it has another number of copies than the system. */
 function becauseText(chosen: Candidate, choice: Choice, language: Language, nameOf: NameOf): string {
-  const simplest = say(language, doubtsOf(chosen).length > 0 ? "choice-because-unsure" : "choice-because");
+  const id = findTie(choice) === undefined ? "choice-because" : "choice-because-tie";
+  const simplest = say(language, doubtsOf(chosen).length > 0 ? `${id}-unsure` : id);
   const flaw = choice.standings.find(({ candidate }) => candidate === chosen)?.flawOfUsualCopies;
   const { copies } = choice.system.machines;
   const because =
@@ -88,6 +116,15 @@ function becauseText(chosen: Candidate, choice: Choice, language: Language, name
     need: say(language, `choice-need-${need}`),
     reason: is === "waived" ? say(language, "choice-by-default", { reason: shortfall, need }) : shortfall,
   });
+}
+
+/** Adds the rule that has decided against a design that is just as simple. */
+function withTie(because: string, choice: Choice, language: Language, nameOf: NameOf): string {
+  const tie = findTie(choice);
+  if (tie === undefined) return because;
+  const flaw = tie.flaws.find(({ is, need }) => is === "waived" && need === tie.rule);
+  const rule = flaw === undefined ? say(language, `tie-${tie.rule as PreferenceRule}`) : flawText(flaw, language);
+  return say(language, "answer-tie", { because, design: nameOf(tie.topology.id), rule });
 }
 
 function untriedText(choice: Choice, language: Language, nameOf: NameOf): string | undefined {

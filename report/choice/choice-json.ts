@@ -5,6 +5,7 @@ import type { Candidate, NeedJudgement } from "../../evaluation/choice/judgement
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import type { SiteAdvice } from "../../evaluation/choice/sites/advise.ts";
 import { valueText } from "../../evaluation/choice/system-fields.ts";
+import { nameDeployed } from "../../evaluation/variants/deployed.ts";
 
 export function choiceJson(choice: Choice, remedies: readonly Remedy[], sites: SiteAdvice | undefined): string {
   const { fitting, others, unmeasured } = choice;
@@ -27,16 +28,30 @@ export function choiceJson(choice: Choice, remedies: readonly Remedy[], sites: S
       remedy: sites.siteRemedy && { design: sites.siteRemedy.design.id, changes: sites.siteRemedy.changes },
     },
   };
-  // JSON would write the loss of all data as null, which reads like no loss.
+  return stringifyChoice(content);
+}
+
+/** JSON would write the loss of all data as null, which reads like no loss. */
+export function stringifyChoice(content: object): string {
   return JSON.stringify(content, (_, value: unknown) => (value === Infinity ? "all" : value));
 }
 
-function describeCandidate({ topology, system, readsFrom, judgements }: Candidate): object {
-  return { design: topology.id, copies: system.machines.copies, readsFrom, needs: judgements.map(describeJudgement) };
+function describeCandidate({ topology, system, readsFrom, judgements, verdict, yearlyLoss }: Candidate): object {
+  return {
+    design: topology.id,
+    variant: nameDeployed(topology, system),
+    copies: system.machines.copies,
+    readsFrom,
+    needs: judgements.map(describeJudgement),
+    verdict: verdict ?? null,
+    lossAYear: yearlyLoss,
+  };
 }
 
-function describeJudgement(judgement: NeedJudgement): object {
-  const { need, is, failure } = judgement;
+export function describeJudgement(judgement: NeedJudgement): object {
+  const { need, is, failure, finding } = judgement;
+  if (finding !== undefined) return { need, is, finding: finding.kind };
+  if (need === "lossAYear") return { need, is, value: judgement.chance, limit: judgement.limit, source: "formula" };
   if (!("figure" in judgement)) return { need, is };
   const { figure, limit, sites } = judgement;
   const { value, unit, source } = figure;

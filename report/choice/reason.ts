@@ -14,6 +14,7 @@ import type { System } from "../../evaluation/system.ts";
 import { settingText } from "../designs/figure-text.ts";
 import { formatDecimalBytes, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
+import { chanceText, findingText } from "./evidence.ts";
 import { listOf } from "./list-of.ts";
 
 /** Adds the number of copies to the name of a design if it is not the usual one, or if the design leaves machines unused. */
@@ -32,6 +33,12 @@ export function nameWithCopies(
 /** Says which need a design misses or may miss, and by how much. */
 export function reasonText(judgement: NeedJudgement | Obstacle, language: Language): string {
   if ("kind" in judgement) return say(language, `obstacle-${judgement.kind}`);
+  if (judgement.finding !== undefined) return findingText(judgement.finding, language);
+  if (judgement.isUntested === true) return say(language, "evidence-not-reason");
+  if (judgement.need === "lossAYear") {
+    const { chance, limit } = judgement;
+    return say(language, "yearly-miss", { chance: chanceText(chance, language), limit: chanceText(limit, language) });
+  }
   if (judgement.need === "consistency") {
     const { promised, wanted } = judgement;
     return say(language, "choice-miss-consistency", {
@@ -45,6 +52,10 @@ export function reasonText(judgement: NeedJudgement | Obstacle, language: Langua
     const { bytes, limit } = judgement;
     return say(language, "choice-miss-storage", { value: formatDecimalBytes(bytes), limit: formatDecimalBytes(limit) });
   }
+  return qualifiedLimitText(judgement, language);
+}
+
+function qualifiedLimitText(judgement: LimitJudgement, language: Language): string {
   const reason = limitText(judgement, language);
   const { source } = judgement.figure;
   if (source !== "simulation") return say(language, `choice-estimated-${source}`, { reason });
@@ -63,7 +74,8 @@ export function reasonText(judgement: NeedJudgement | Obstacle, language: Langua
 
 /** Like {@link reasonText}, but does not say how sure a measured figure is. */
 export function shortReasonText(judgement: NeedJudgement | Obstacle, language: Language): string {
-  return "figure" in judgement ? limitText(judgement, language) : reasonText(judgement, language);
+  const isOfFigure = "figure" in judgement && (judgement.finding ?? judgement.isUntested) === undefined;
+  return isOfFigure ? limitText(judgement, language) : reasonText(judgement, language);
 }
 
 function limitText(judgement: LimitJudgement, language: Language): string {
@@ -109,6 +121,9 @@ export function flawText(flaw: NeedJudgement | Obstacle, language: Language): st
 
 /** Says what a design achieves for a need, briefly enough for the cell of a table. */
 export function achievedText(judgement: NeedJudgement, language: Language): string {
+  if (judgement.finding !== undefined) return say(language, "evidence-cell-broken");
+  if (judgement.isUntested === true) return say(language, "measured-untested");
+  if (judgement.need === "lossAYear") return chanceText(judgement.chance, language);
   if (judgement.need === "consistency")
     return say(language, `promised-${judgement.promised}`).replace("|", say(language, "list-comma"));
   if (judgement.need === "failures")

@@ -1,6 +1,5 @@
 /** Says what can go wrong with the chosen design. */
 
-import { shellWord } from "../../explain/replay-command.ts";
 import { doubtOf, type Choice, type Doubt } from "../../evaluation/choice/choose.ts";
 import { boundsAgeByClock } from "../../evaluation/choice/guarantees.ts";
 import { doubtsOf, judgementOf, type Candidate, type LimitJudgement } from "../../evaluation/choice/judgements.ts";
@@ -14,7 +13,6 @@ import { failoverTimeoutOf } from "../../evaluation/timeouts.ts";
 import { MINUTE } from "../../host/time.ts";
 import { formatDecimalBytes, roundFigure, roundValue } from "../../messages/format-figure.ts";
 import { say, type Language } from "../../messages/render.ts";
-import { isOwnOrVariant } from "../../topologies/definition/family.ts";
 import { settingText } from "../designs/figure-text.ts";
 import { listOf } from "./list-of.ts";
 import { flawText, reasonText } from "./reason.ts";
@@ -24,8 +22,8 @@ import { seedsBehind } from "./recommendation.ts";
 const LONG_REBUILD = 15 * MINUTE;
 
 /**
- * Lists the risks of the chosen design. The answer shows only the first, so the order is: harm that is known to
- * happen, needs that may be missed, assumptions, and the pause of a failover.
+ * Lists the risks of the chosen design. The answer shows only the first, so the order is: a missing test, harm that
+ * is known to happen, needs that may be missed, assumptions, and the pause of a failover.
  */
 export function risksOf(choice: Choice, language: Language, nameOf = (id: string): string => id): string[] {
   const [chosen] = choice.fitting;
@@ -36,12 +34,13 @@ export function risksOf(choice: Choice, language: Language, nameOf = (id: string
   const fewSeeds = seeds > 0 && seeds < MIN_SEEDS ? [say(language, "choice-sure-few", { seeds })] : [];
   const usual = [...caveatsOf(chosen, choice, language), ...failoverTexts(chosen, language)];
   return [
+    ...(chosen.verdict?.is === "held" ? [] : [say(language, "risk-untested")]),
     ...(loss?.is === "waived" ? [say(language, "choice-loses", { reason: flawText(loss, language) })] : []),
     ...priceTexts(chosen, language),
     ...cutOffTexts(chosen, choice.system, language),
     ...dependence,
     ...doubtsOf(chosen)
-      .filter((each) => each !== deciding?.judgement && each.isUndecided !== true)
+      .filter((each) => each !== deciding?.judgement && (each.isUndecided ?? each.isUntested) !== true)
       .map((each) => say(language, "standing-may-miss", { reason: reasonText(each, language) })),
     // At sites, a seed confirms the formula's answer. It must not make that answer look less sure than before.
     ...(choice.system.sites === undefined
@@ -54,7 +53,7 @@ export function risksOf(choice: Choice, language: Language, nameOf = (id: string
 function priceTexts(chosen: Candidate, language: Language): string[] {
   const [loss, outage] = [judgementOf(chosen, "lost"), judgementOf(chosen, "writesBackWithin")];
   const rto = outage?.figure;
-  const mayLose = loss !== undefined && (loss.figure.value > 0 || loss.is !== "met");
+  const mayLose = loss !== undefined && (loss.figure.value > 0 || (loss.is !== "met" && !loss.isUntested));
   const kind = hasUnboundedLoss(chosen) ? "risk-loss-unbounded" : "risk-loss";
   const [one, other] = [
     ...(mayLose ? [say(language, loss.figure.value > 0 ? kind : "risk-loss-open")] : []),
@@ -122,9 +121,6 @@ function caveatsOf(first: Candidate, { unstated }: Choice, language: Language): 
   // A design that confirms fresh reads with the primary was judged by reads at the primary, which need not ask.
   const isConfirmed = !guarantees.assumesClocks && !boundsAgeByClock(first.topology, readsFrom);
   return [
-    ...(isOwnOrVariant(first.topology.id)
-      ? [say(language, "own-promises-trusted", { design: shellWord(first.topology.id) })]
-      : []),
     ...judgements
       .filter(({ is, need }) => is === "waived" && !unsaid.includes(need))
       .map((each) =>

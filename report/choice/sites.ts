@@ -6,7 +6,10 @@ import { slowestOf } from "../../evaluation/choice/sites/latency.ts";
 import { newSiteDistanceOf, type SiteChange } from "../../evaluation/choice/sites/site-changes.ts";
 import type { LossFigures, SiteFigures, SiteSource } from "../../evaluation/choice/sites/site-figures.ts";
 import type { Candidate } from "../../evaluation/choice/judgements.ts";
-import { nodesOf } from "../../evaluation/deployment.ts";
+import { aftermathOfLeader } from "../../evaluation/choice/sites/losses.ts";
+import { movesLeaders, nodesOf } from "../../evaluation/deployment.ts";
+import { figureOf } from "../../evaluation/figures/figures.ts";
+import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { machinesAt } from "../../evaluation/sites/sites.ts";
 import type { Latency, Site, System } from "../../evaluation/system.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
@@ -23,7 +26,7 @@ export interface TextTable {
 
 /** A sentence of the answer. The message `answer-PART` is its label. */
 export interface SiteNote {
-  readonly part: "leader" | "local-reads" | "members" | "site-loss";
+  readonly part: "leader" | "local-reads" | "members" | "machine-loss" | "site-loss";
   readonly text: string;
 }
 
@@ -57,6 +60,7 @@ export function sitesText(advice: SiteAdvice, language: Language, nameOf: NameOf
       ...labelled("leader", describeLeader(advice, language)),
       ...labelled("local-reads", describeLocalReads(advice, language, nameOf)),
       ...labelled("members", shown === undefined ? [] : describeMembers(shown, design, language)),
+      ...labelled("machine-loss", shown === undefined ? [] : describeMachineLoss(shown, advice.measurements, language)),
       ...labelled("site-loss", describeHindrances(bySite.losses, language)),
     ],
     clients: tabulateClients(bySite, choice.system, design, language),
@@ -121,13 +125,43 @@ function describeMembers({ topology, system }: Candidate, design: string, langua
     );
   const copied = copiesWitnesses(topology, system) ? sites.filter(({ witnesses }) => witnesses > 0) : [];
   const unused = sites.filter((each) => nodes.filter(({ site }) => site === each.name).length < machinesAt(each));
+  const ignoresBar = system.neverLeader !== undefined && nodes.length > 1 && !movesLeaders(topology, system);
   return [
+    ...(ignoresBar ? [say(language, "sites-ignores-bar", { design })] : []),
     ...(copied.length === 0 ? [] : [say(language, "sites-witness-copy", { design, sites: namesOf(copied) })]),
     // Of a large cluster, only a part is simulated.
     ...(unused.length === 0 || machines.copies < machines.count
       ? []
       : [say(language, "sites-unused", { design, sites: namesOf(unused) })]),
   ];
+}
+
+/** Says what the loss of the leader's machine alone does. The latencies afterwards come from the formula. */
+function describeMachineLoss(
+  { topology, system }: Candidate,
+  measurements: Measurements,
+  language: Language,
+): string[] {
+  const outage = figureOf("writes-back", topology, measurements);
+  if (outage === undefined) return [];
+  const time = (value: Duration): string => roundValue(value, "ns", language);
+  const { service, loses } = aftermathOfLeader(topology, system);
+  const served = service?.sites.filter(({ share }) => share > 0) ?? [];
+  const sentences = [
+    say(language, "sites-machine-loss", {
+      outage: say(language, `sites-outage-${outage.assumes ?? "automatic"}`, { time: time(outage.value) }),
+      source: say(language, `sites-by-${outage.source === "simulation" ? "simulation" : "formula"}`),
+      lost: say(language, `sites-machine-loses-${loses}`),
+    }),
+    service === undefined
+      ? []
+      : say(language, "sites-machine-afterwards", {
+          leader: service.leader,
+          write: time(Math.max(...served.map(({ write }) => write))),
+          read: time(Math.max(...served.map(({ read }) => read))),
+        }),
+  ];
+  return [sentences.flat().join(language === "zh-CN" ? "" : " ")];
 }
 
 /** Explains the losses that are worse than a failover, each kind once. */
@@ -141,15 +175,19 @@ function describeHindrances(losses: readonly LossFigures[], language: Language):
 
 function tabulateClients({ clients }: SiteFigures, { load }: System, design: string, language: Language): TextTable {
   const operations = [...(load.reads < 1 ? (["write"] as const) : []), ...(load.reads > 0 ? (["read"] as const) : [])];
-  const latencyText = ({ p50, p99 }: Latency): string =>
-    say(language, "sites-latency", { p50: roundValue(p50, "ns", language), p99: roundValue(p99, "ns", language) });
+  const latencyText = ({ p50, p99 }: Latency, source: SiteSource): string =>
+    // The formula knows no queues and no rare delays of a real network.
+    say(language, source === "formula" ? "sites-latency-at-least" : "sites-latency", {
+      p50: roundValue(p50, "ns", language),
+      p99: roundValue(p99, "ns", language),
+    });
   return {
     title: say(language, "sites-title-clients", { design }),
     head: (["clients", "share", ...operations, "source"] as const).map((id) => say(language, `sites-head-${id}`)),
     rows: clients.map((each) => [
       each.site,
       roundFigure(each.share, "share"),
-      ...operations.map((operation) => latencyText(each[operation])),
+      ...operations.map((operation) => latencyText(each[operation], each.source)),
       say(language, `sites-by-${each.source}`),
     ]),
   };

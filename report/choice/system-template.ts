@@ -23,6 +23,8 @@ export function systemTemplate(language: Language): string {
   const lines = [`// ${about("system")}`, `// ${about("units")}`, "{"];
   lines.push(`  // ${about("sites")}`, "  // sites: {", ...fieldsOf(EXAMPLE_SITES).map((site) => `  //   ${site},`));
   lines.push("  // },", `  // ${about("leader")}`, `  // leader: ["east", "central"],`);
+  lines.push(`  // ${about("neverLeader")}`, `  // neverLeader: ["west"],`);
+  lines.push(`  // ${about("acknowledge")}`, `  // acknowledge: "other-site",`);
   for (const group of namesWithin("")) {
     lines.push(`  // ${about(group)}`, `  ${group}: {`);
     for (const name of namesWithin(group)) {

@@ -4,13 +4,7 @@ import { chooseDesign, type Choice } from "../../evaluation/choice/choose.ts";
 import { missedBy } from "../../evaluation/choice/judgements.ts";
 import type { Remedy } from "../../evaluation/choice/remedies.ts";
 import type { SiteAdvice } from "../../evaluation/choice/sites/advise.ts";
-import {
-  namesWithin,
-  SYSTEM_FIELDS,
-  valueOfField,
-  valueText,
-  describeLacks,
-} from "../../evaluation/choice/system-fields.ts";
+import { namesWithin, SYSTEM_FIELDS, describeLacks } from "../../evaluation/choice/system-fields.ts";
 import type { Field } from "../../evaluation/choice/system-fields.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
 import { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
@@ -18,10 +12,11 @@ import { hasServicesFor } from "../../evaluation/system.ts";
 import { escapeMarkdown, fenceText, markdownList, markdownTable } from "../../messages/markdown.ts";
 import { say, type Language } from "../../messages/render.ts";
 import { ANSWER_PARTS, answerText } from "../choice/answer.ts";
+import { defaultsText, fieldsText } from "../choice/fields-text.ts";
 import { listOf } from "../choice/list-of.ts";
 import { designsToChooseFrom, ownDesignsIn } from "../choice/own-designs.ts";
 import { conditionalPicks, findDefaultPick, isRefuted, pickText, type ConditionalPick } from "../choice/picks.ts";
-import { factsOf, nameWithCopies, reasonText } from "../choice/reason.ts";
+import { nameWithCopies, reasonText } from "../choice/reason.ts";
 import { remedyText } from "../choice/recommendation.ts";
 import { sitesText, type SiteNote, type SitesText } from "../choice/sites.ts";
 import { systemFileOf } from "../choice/system-template.ts";
@@ -29,17 +24,24 @@ import { ownStandingText } from "../choice/verdicts.ts";
 import { budgetNotes } from "../designs/budget-notes.ts";
 import { methodOf, systemText } from "../designs/notes.ts";
 import type { SuiteReport } from "../suite-report.ts";
+import type { ReviewedCandidate } from "./candidate-markdown.ts";
 
 /** The choice for a user's system. */
 export interface SystemChoice {
   readonly choice: Choice;
   /** The fields that the system file leaves out. */
   readonly defaults: readonly Field[];
+  /** The text of the system file; undefined for a standard system. */
+  readonly written?: string | undefined;
+  /** The designs that have a part of their own in the review. */
+  readonly candidates: readonly Pick<ReviewedCandidate, "candidate">[];
+  /** Whether the user has named designs. The review then leaves out the others, apart from the chosen one. */
+  readonly hasNamed: boolean;
   readonly remedies: readonly Remedy[];
   readonly sites?: SiteAdvice | undefined;
 }
 
-export interface ChoiceMarkdown {
+interface ChoiceMarkdown {
   /** The designs that the blocks recommend. */
   readonly chosen: readonly string[];
   readonly blocks: readonly string[];
@@ -80,11 +82,11 @@ function describePick(pick: ConditionalPick, report: SuiteReport | undefined, la
 
 /** Says which design suits a system, with all reasons and risks, and how each other design fares. */
 export function answerMarkdown(
-  { choice, remedies, sites }: SystemChoice,
+  { choice, remedies, sites, candidates, hasNamed }: SystemChoice,
   report: SuiteReport | undefined,
   measurements: Measurements,
   language: Language,
-): ChoiceMarkdown {
+): string[] {
   const text = answerText(choice, language);
   const bySite = sites && sitesText(sites, language);
   const label = (part: (typeof ANSWER_PARTS)[number] | SiteNote["part"] | "remedy", sentence: string): string =>
@@ -99,26 +101,19 @@ export function answerMarkdown(
     ...text.details,
     ...describeAbsences(choice, measurements, language),
   ];
-  const tables = (["fitting", "others"] as const).flatMap((part) => {
-    const rows = choice[part].map((candidate) => {
-      const missed = missedBy(candidate).map((judgement) => reasonText(judgement, language));
-      return [
-        nameWithCopies(candidate.topology.id, candidate, choice.system, language),
-        (part === "others" ? missed : factsOf(candidate, language)).join(say(language, "list-semicolon")),
-      ];
-    });
-    const heads = [say(language, "column-mode"), say(language, "review-gives")];
-    return rows.length === 0 ? [] : [escapeMarkdown(say(language, `choice-${part}`)), markdownTable(heads, rows)];
-  });
-  return {
-    chosen: choice.fitting.slice(0, 1).map(({ topology }) => topology.id),
-    blocks: [
-      `**${escapeMarkdown(text.headline)}**`,
-      markdownList(reasons),
-      ...(bySite ? sitesMarkdown(bySite) : []),
-      ...tables,
-    ],
-  };
+  const rows = [...choice.fitting, ...choice.others]
+    .filter((each) => candidates.every(({ candidate }) => candidate !== each))
+    .map((candidate) => [
+      nameWithCopies(candidate.topology.id, candidate, choice.system, language),
+      missedBy(candidate).map((each) => reasonText(each, language))[0] ?? say(language, "review-standing-fits"),
+    ]);
+  const heads = [say(language, "review-also-compared"), say(language, "review-gives")];
+  return [
+    `**${escapeMarkdown(text.headline)}**`,
+    markdownList(reasons),
+    ...(bySite ? sitesMarkdown(bySite) : []),
+    ...(rows.length === 0 || hasNamed ? [] : [markdownTable(heads, rows)]),
+  ];
 }
 
 function sitesMarkdown({ clients, losses, source }: SitesText): string[] {
@@ -147,23 +142,21 @@ function describeAbsences(choice: Choice, measurements: Measurements, language: 
 /** Lists the system, the method, and every value of the system with the name that it has in a system file. */
 export function assumptionsMarkdown(
   measurements: Measurements,
-  defaults: readonly Field[] | undefined,
+  answer: Pick<SystemChoice, "defaults" | "written"> | undefined,
   language: Language,
 ): string[] {
   const { system } = measurements;
+  const { defaults, written = system.sites && systemFileOf(system) } = answer ?? {};
   const isDefault = (field: Field): boolean => defaults?.some(({ path }) => path === field.path) !== false;
   const lacking = describeLacks(system.lacks);
   const rows = namesWithin("").flatMap((group) => {
     if (group in lacking) return [[group, "false", ...(defaults === undefined ? [] : [""])]];
     const fields = SYSTEM_FIELDS.filter(({ path }) => path.split(".")[0] === group);
-    const write = (some: readonly Field[]): string =>
-      some
-        .map((field) => `${field.path.slice(group.length + 1)} ${valueText(field, valueOfField(system, field))}`.trim())
-        .join(say(language, "list-comma"));
-    const stated = defaults === undefined ? [] : [write(fields.filter((field) => !isDefault(field)))];
+    const given = fields.filter((field) => !isDefault(field));
+    const stated = defaults === undefined ? [] : [fieldsText(group, given, system, language)];
     // Each pick has needs of its own.
     if (fields.length === 0 || (group === "needs" && defaults === undefined)) return [];
-    return [[group, ...stated, write(fields.filter(isDefault))]];
+    return [[group, ...stated, defaultsText(group, fields.filter(isDefault), system, language)]];
   });
   const heads = defaults === undefined ? (["review-values"] as const) : (["review-stated", "review-defaults"] as const);
   const designs = MAIN_DESIGNS.filter((design) => !hasServicesFor(system, design)).map(({ id }) => id);
@@ -171,7 +164,7 @@ export function assumptionsMarkdown(
     designs.length === 0 ? [] : [say(language, "review-left-out", { designs: listOf(designs, language) })];
   return [
     markdownList([systemText(system, language), ...leftOut, ...methodOf(measurements, language)]),
+    ...(written === undefined ? [] : [fenceText(written.trimEnd())]),
     markdownTable([say(language, "review-fields"), ...heads.map((id) => say(language, id))], rows),
-    ...(system.sites ? [fenceText(systemFileOf(system).trimEnd())] : []),
   ];
 }

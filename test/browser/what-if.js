@@ -69,11 +69,12 @@ export async function askWhatIf({ check, checkAccess, faultline, say, open, addr
   check("each bad variant of a typed address gets a line, and the good one its row", areNamed, lines);
 
   // The variant has the promises of its base, and may break them.
-  await faultline([...command.split(" ").slice(2), "--out", folder], [0, 1]);
+  await faultline([...command.split(" faultline ")[1].split(" "), "--out", folder], [0, 1]);
   await page.goto(pathToFileURL(join(folder, "report.html")).href + new URL(link).hash);
   const reported = await readRow(page);
   check("a row of the report is not simulated again", (await page.locator(".what-if-row").count()) === 0);
   check("the terminal's command gives the same cells", JSON.stringify(reported) === JSON.stringify(cells), reported);
+  await drawCurve(page, { check, checkAccess, say, address });
   check("none of this caused errors or requests", problems.length === 0, problems);
   await page.close();
 }
@@ -94,4 +95,24 @@ async function readRow(page) {
       link: cell.getAttribute("href"),
     })),
   );
+}
+
+/**
+ * @param {Page} page
+ * @param {Pick<import("./hazard-table.js").Tools & MoreTools, "check" | "checkAccess" | "say" | "address">} tools
+ */
+async function drawCurve(page, { check, checkAccess, say, address }) {
+  await page.goto(`${address}#comparison?modes=all`);
+  await page.click('[data-topology="raft:read-index"] .what-if-open');
+  await page.selectOption('[name="curve-name"]', "electionTicks");
+  await page.fill('[name="curve-from"]', "20");
+  await page.fill('[name="curve-to"]', "200");
+  await page.getByRole("button", { name: say("curve-draw") }).click();
+  const points = page.locator('[data-curve="outage"] a');
+  await points.nth(4).waitFor();
+  const heights = await points.evaluateAll((all) => all.map((point) => point.getBoundingClientRect().top));
+  check("the outage rises with the election timeout", Number(heights[4]) < Number(heights[0]), heights);
+  await checkAccess(page, "the curves of a setting");
+  await points.first().press("Enter");
+  await page.waitForSelector(".story");
 }

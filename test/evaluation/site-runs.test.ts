@@ -53,6 +53,17 @@ describe("at sites", () => {
     expect(listDisagreements(estimate(deployment, ["east"]), "write", writes)).toEqual([]);
   });
 
+  test("a primary that must hear from another site waits for it, although a replica is beside it", async () => {
+    const file = { sites: { a: { machines: 2, clients: 1, to: { b: "20ms" } }, b: { machines: 1 } } };
+    const [usual, distant] = [file, { ...file, acknowledge: "other-site" }].map(systemOf);
+    expect((await valuesOf("rest", "wal-stream:semi", usual))["writeP50"]).toBeLessThan(MILLISECOND);
+    expect((await valuesOf("rest", "wal-stream:semi", distant))["writeP50"]).toBeGreaterThan(20 * MILLISECOND);
+    const measurements = await simulate({ topology: named("wal-stream:semi"), system: distant }, "siteLoss");
+    expect(measuredSiteLosses(named("wal-stream:semi"), measurements)).toContainEqual(
+      expect.objectContaining({ sites: ["a"], way: "destroyed", lost: 0 }),
+    );
+  });
+
   const PAIR = { a: { machines: 1, clients: 1, to: { b: "20ms" } }, b: { machines: 2 } };
 
   test.each([1, 2, 3])("a design that cannot move its leader has it at the preferred site (seed %i)", async (seed) => {

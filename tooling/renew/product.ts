@@ -10,7 +10,7 @@ import { metricNames, ratios } from "../../runs/metrics/catalogue.ts";
 export { build } from "../../files/build.ts";
 export { readMeasurements } from "../../cli/compare/saved-measurements.ts";
 export { packedText, unpack } from "../../evaluation/saved/packed.ts";
-export { MAIN_DESIGNS } from "../../evaluation/standard-systems.ts";
+export { MAIN_DESIGNS, STANDARD_NAMES } from "../../evaluation/standard-systems.ts";
 export { FAILURE_KINDS } from "../../evaluation/system.ts";
 export { NodeDrain } from "../../host/nodejs/drain.ts";
 export { recordFilms } from "../../report-ui/film/record-films.ts";

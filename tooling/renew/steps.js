@@ -11,11 +11,13 @@ import { start } from "./start.js";
 import { tutorialPictures } from "./tutorial-pictures.js";
 import { tutorial } from "./tutorial.js";
 import { variants } from "./variants.js";
+import { verdicts } from "./verdicts.js";
 
 /** The steps of `npm run renew`. Later steps show what earlier ones have written. */
 export const STEPS = new Map(
   Object.entries({
     figures,
+    verdicts,
     claims,
     start,
     variants,

@@ -26,6 +26,7 @@ export function arrangementOf(topology: Topology, system: System, reader: Reader
   return {
     members: storage.keeper === "nodes" ? nodes.filter(isMember) : nodes,
     writeQuorum,
+    spansSites: clusterOf(topology, system).settings?.["sites"] !== undefined,
     reads: reader === "replica" ? atReplica : READERS[reads],
     sync: inBatches(storage.sync.p50 + storage.roundTrip, system) + storage.fence,
   };

@@ -10,9 +10,9 @@ import { judgeLoss } from "../judge-loss.ts";
 import type { LimitJudgement, Need, NeedJudgement } from "../judgements.ts";
 import type { LossFigures } from "./site-figures.ts";
 
-/** Whether `needs.siteLoss` gives a need its own limit. */
-export function hasSiteLimit({ needs: { siteLoss = {} } }: System, need: Need): boolean {
-  if (need === "lost") return (siteLoss.lost ?? siteLoss.lostTime) !== undefined;
+/** Whether `needs.siteLoss` or `acknowledge` gives a need its own limit. */
+export function hasSiteLimit({ needs: { siteLoss = {} }, acknowledge }: System, need: Need): boolean {
+  if (need === "lost") return (siteLoss.lost ?? siteLoss.lostTime ?? acknowledge) !== undefined;
   return need === "writesBackWithin" && siteLoss.writesBackWithin !== undefined;
 }
 

@@ -3,7 +3,7 @@
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { protocolOn, storageOf } from "../../deployment.ts";
 import { estimateSites, type Arrangement, type Estimate } from "../../sites/formula.ts";
-import { isVoter, lossesOf, type Member } from "../../sites/sites.ts";
+import { isBarred, isVoter, lossesOf, type Member } from "../../sites/sites.ts";
 import type { System } from "../../system.ts";
 import { durabilityOf } from "../guarantees.ts";
 import { arrangementOf, spreadsLeaders } from "./arrangement.ts";
@@ -17,11 +17,12 @@ export type Recovery = "unaffected" | "automatic" | "person" | "repair";
  * - `no-copy`: no machine with the data remains.
  * - `standby`: only standbys have the data.
  * - `no-majority`: the copies that remain cannot choose a leader.
+ * - `barred`: only sites that must not lead remain.
  * - `one-copy`: writes go on, but on a single disk.
  * - `waits`: writes wait for a second copy.
  * - `unknown-newest`: so many copies are missing that none is sure to have the last writes.
  */
-export type Hindrance = "no-copy" | "standby" | "no-majority" | "one-copy" | "waits" | "unknown-newest";
+export type Hindrance = "no-copy" | "standby" | "no-majority" | "barred" | "one-copy" | "waits" | "unknown-newest";
 
 export interface Aftermath extends Pick<Estimate, "service" | "losesLeader" | "remaining"> {
   readonly recovery: Recovery;
@@ -59,16 +60,18 @@ export function aftermathOf(
 function findHindrance(
   topology: Topology,
   system: System,
-  { members, writeQuorum }: Arrangement,
-  { hasQuorum, canAcknowledge, losesLeader, remaining, service }: Estimate,
+  { members, writeQuorum, spansSites }: Arrangement,
+  { hasQuorum, canAcknowledge, keepsWrites, losesLeader, remaining, service }: Estimate,
 ): Hindrance | undefined {
   if (service === undefined) return "no-copy";
   const [voters, left] = [members.filter(isVoter).length, remaining.filter(isVoter).length];
   if (left === 0) return "standby";
   const { failover, runsAlone } = protocolOn(topology, system);
   if (failover === "majority" && !hasQuorum) return "no-majority";
+  if (isBarred(system, service.leader)) return "barred";
   if (!canAcknowledge) return runsAlone ? "one-copy" : "waits";
-  return writeQuorum === "two" && losesLeader && left < voters - 1 ? "unknown-newest" : undefined;
+  const isUnsure = spansSites === true ? !keepsWrites : losesLeader && left < voters - 1;
+  return writeQuorum === "two" && isUnsure ? "unknown-newest" : undefined;
 }
 
 /** Returns what each loss of sites or zones that the system must survive does to a design. */

@@ -93,7 +93,9 @@ export function listLosses(topology: Topology, measurements: Measurements): Loss
     .map(({ sites }) => {
       const ways = measured.filter((each) => areSameSites(each.sites, sites));
       const estimate = estimateLoss(topology, system, sites, failover);
-      return ways.some(({ seed }) => seed !== undefined) ? withRuns(estimate, ways) : estimate;
+      // A simulated node only prefers other leaders, so it would lead rather than wait.
+      const isSimulated = estimate.hindrance !== "barred" && ways.some(({ seed }) => seed !== undefined);
+      return isSimulated ? withRuns(estimate, ways) : estimate;
     });
 }
 

@@ -23,6 +23,9 @@ export interface Draft extends Readonly<Record<(typeof LOSS_NEEDS)[number], stri
   readonly sites: readonly SiteDraft[];
   /** The preferred leaders, in order. */
   readonly leader: readonly number[];
+  readonly neverLeader: readonly number[];
+  /** Whether another site must acknowledge each write. */
+  readonly spansSites: boolean;
   /** The losses to survive; empty for that of any one site. */
   readonly losses: readonly (readonly number[])[];
   readonly lacks: readonly ServiceName[];
@@ -33,7 +36,8 @@ export const OPTIONAL_SERVICE: ServiceName = "object-store";
 
 const LOSS_SETTINGS = { lost: "site-rpo", lostTime: "site-rpo-time", writesBackWithin: "site-rto" } as const;
 
-const SETTING = /^((site|machines|witnesses|standbys|clients)\d+|trip\d+-\d+|site-[a-z-]+|leader|survive|store|lose)$/;
+const SETTING =
+  /^((site|machines|witnesses|standbys|clients)\d+|trip\d+-\d+|site-[a-z-]+|leader|never|acknowledge|survive|store|lose)$/;
 
 /** Whether a setting of the address is about the sites. `lose` names the site whose loss is shown. */
 export function isAboutSites(setting: string): boolean {
@@ -50,6 +54,8 @@ export const EXAMPLE: Draft = {
     { ...NO_MEMBERS, name: "west", machines: "1", trips: ["60ms", "40ms"] },
   ],
   leader: [],
+  neverLeader: [],
+  spansSites: false,
   losses: [],
   lost: "",
   lostTime: "",
@@ -77,6 +83,8 @@ export function readDraft(settings: ScreenSettings): Draft | undefined {
   return {
     sites,
     leader: placesIn(text("leader")),
+    neverLeader: placesIn(text("never")),
+    spansSites: settings["acknowledge"] === "other-site",
     losses: text("survive")
       .split(".")
       .map(placesIn)
@@ -97,6 +105,8 @@ export function settingsOfDraft(draft: Draft): ScreenSettings {
       ...site.trips.map((trip, other) => [`trip${other + 1}-${place + 1}`, trip] as const),
     ]),
     ["leader", numbersOf(draft.leader)],
+    ["never", numbersOf(draft.neverLeader)],
+    ["acknowledge", draft.spansSites ? "other-site" : ""],
     ["survive", draft.losses.map(numbersOf).join(".")],
     ...LOSS_NEEDS.map((need) => [LOSS_SETTINGS[need], draft[need]] as const),
     ["store", draft.lacks.includes(OPTIONAL_SERVICE) ? "no" : ""],
@@ -115,7 +125,7 @@ export function draftOfMeasured({ system, batches }: Measurements): Draft | unde
 
 /** Returns undefined if the system names no sites. */
 export function draftOf(system: System): Draft | undefined {
-  const { sites, leader = [], needs, lacks = [] } = system;
+  const { sites, leader = [], neverLeader = [], needs, lacks = [] } = system;
   if (sites === undefined) return undefined;
   const inFile = new Map(describeSites(system));
   const amounts = inFile.get("sites") as Readonly<Record<string, Readonly<Record<string, number | string>>>>;
@@ -132,6 +142,8 @@ export function draftOf(system: System): Draft | undefined {
       trips: roundTrips.slice(0, place).map((trip) => valueText(SITE_FIELDS.to, trip)),
     })),
     leader: leader.map(placeOf),
+    neverLeader: neverLeader.map(placeOf),
+    spansSites: system.acknowledge !== undefined,
     losses: needs.siteLoss?.of?.map((names) => names.map(placeOf)) ?? [],
     // As in a file, `lost` may be a time.
     lost: lost || lostTime,
@@ -182,12 +194,18 @@ export function withoutSite(draft: Draft, removed: number): Draft {
     ...draft,
     sites: draft.sites.toSpliced(removed, 1).map((site) => ({ ...site, trips: site.trips.toSpliced(removed, 1) })),
     leader: renumber(draft.leader),
+    neverLeader: renumber(draft.neverLeader),
     losses: draft.losses.map(renumber).filter(({ length }) => length > 0),
   };
 }
 
-/** @param rank the place of the site among the preferred leaders; undefined takes it out of them */
-export function withLeaderRank(draft: Draft, place: number, rank: number | undefined): Draft {
-  const others = draft.leader.filter((each) => each !== place);
-  return { ...draft, leader: rank === undefined ? others : others.toSpliced(rank, 0, place) };
+/** @param rank the place of the site among the preferred leaders; undefined takes it out of them, and "never" bars it */
+export function withLeaderRank(draft: Draft, place: number, rank: number | "never" | undefined): Draft {
+  const isOther = (each: number): boolean => each !== place;
+  const [others, barred] = [draft.leader.filter(isOther), draft.neverLeader.filter(isOther)];
+  return {
+    ...draft,
+    leader: typeof rank === "number" ? others.toSpliced(rank, 0, place) : others,
+    neverLeader: rank === "never" ? [...barred, place] : barred,
+  };
 }

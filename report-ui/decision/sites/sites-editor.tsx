@@ -17,6 +17,8 @@ import { canLead, type DraftMistake } from "./system-of-draft.ts";
 const NOTICE = "sites-notice";
 const ADD = "sites-add";
 
+const NEVER = "never";
+
 interface Props {
   readonly draft: Draft;
   readonly mistake: DraftMistake | undefined;
@@ -84,6 +86,15 @@ export function SitesEditor(props: Props) {
         />
         {page.say("site-form-store")}
       </label>
+      <label class="sites-store">
+        <input
+          type="checkbox"
+          name="acknowledge"
+          checked={draft.spansSites}
+          onChange={({ currentTarget: { checked } }) => edit((now) => ({ ...now, spansSites: checked }))}
+        />
+        {page.say("site-form-other-site")}
+      </label>
       <p id={NOTICE} class="bad" role="status">
         {mistake && page.say("site-form-mistake", { problem: mistakeText(page, mistake, draft) })}
       </p>
@@ -118,9 +129,11 @@ function SiteRow({ draft, mistake, edit, site, place }: Props & { readonly site:
         <select
           name={`leader.${site.name}`}
           disabled={!canLead(site)}
-          value={rank < 0 || !canLead(site) ? "" : rank}
+          value={draft.neverLeader.includes(place) ? NEVER : rank < 0 || !canLead(site) ? "" : rank}
           onChange={({ currentTarget: { value } }) =>
-            edit((now) => withLeaderRank(now, place, value === "" ? undefined : Number(value)))
+            edit((now) =>
+              withLeaderRank(now, place, value === NEVER ? value : value === "" ? undefined : Number(value)),
+            )
           }
         >
           <option value="">–</option>
@@ -129,6 +142,7 @@ function SiteRow({ draft, mistake, edit, site, place }: Props & { readonly site:
               {page.say("site-form-rank", { rank: each + 1 })}
             </option>
           ))}
+          <option value={NEVER}>{page.say("site-form-never")}</option>
         </select>
       </label>
       <button

@@ -27,7 +27,13 @@ export function systemOfDraft(draft: Draft, base: System): ReadSystem | DraftMis
   const twice = names.find((name, place) => names.indexOf(name) < place);
   if (twice !== undefined) return { id: "site-form-name-twice", params: { place: `sites.${twice}`, name: twice } };
   const content = describeSystem({ ...base, lacks: draft.lacks });
-  const { machines, roundTrip, needs, ...rest } = content as Readonly<Record<string, Group | undefined>>;
+  const {
+    machines,
+    roundTrip,
+    needs,
+    acknowledge: _,
+    ...rest
+  } = content as Readonly<Record<string, Group | undefined>>;
   const namesOf = (places: readonly number[]): string[] => places.flatMap((place) => names[place] ?? []);
   const siteLoss = {
     ...statedOf(LOSS_NEEDS.map((need) => [need, draft[need]])),
@@ -41,6 +47,8 @@ export function systemOfDraft(draft: Draft, base: System): ReadSystem | DraftMis
     roundTrip: without(roundTrip, ["client-primary", "node-node"]),
     sites: Object.fromEntries(draft.sites.map((site, place) => [site.name, describeSite(draft, place)])),
     leader: namesOf(draft.leader.filter((place) => canLead(draft.sites[place]))),
+    neverLeader: namesOf(draft.neverLeader),
+    ...(draft.spansSites && { acknowledge: "other-site" }),
     needs: { ...needs, siteLoss },
   });
   return read.mistakes[0] ?? read;

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { build } from "../../../files/build.ts";
 import { compareSystem } from "../../../cli/compare/compare-system.ts";
+import { withEvaluator, type EvaluatorOptions } from "../../../cli/compare/evaluator.ts";
 import type { measureInto } from "../../../cli/compare/measure-designs.ts";
 import { readSystemFile } from "../../../cli/compare/system-file.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
@@ -59,6 +60,7 @@ async function compare(
   const request = {
     ...readSystemFile(file),
     designs,
+    named: [],
     size: "quick",
     seeds: 6,
     workers: 1,
@@ -68,10 +70,15 @@ async function compare(
   const out = textTerminal(language);
   const user = new AbortController();
   const context = { out, err: textTerminal(), interrupted: user.signal, commands: new Map() };
-  await compareSystem(request, context, (path, before, wanted) => {
-    if (until !== undefined) user.abort();
-    return measure(path, before, { ...wanted, designs: wanted.designs.slice(0, until) }, context);
-  });
+  const runners: EvaluatorOptions["runners"] = {
+    measure(path, before, wanted) {
+      if (until !== undefined) user.abort();
+      return measure(path, before, { ...wanted, designs: wanted.designs.slice(0, until) }, context);
+    },
+    test: ({ design: { id }, seed }) =>
+      Promise.resolve({ design: id, variant: id, is: "held", hazardRuns: 30, huntRuns: 40, seed }),
+  };
+  await withEvaluator({ workers: 1, runners }, context, (evaluator) => compareSystem(request, evaluator));
   return out.text;
 }
 

@@ -36,7 +36,10 @@ export function measured(
 ): Measurements {
   let all = noMeasurements(system, "quick");
   for (const [design, changes] of Object.entries(designs)) {
-    for (const experiment of EXPERIMENT_IDS.filter((id) => EXPERIMENTS[id].appliesTo(named(design), system))) {
+    for (const experiment of [
+      ...EXPERIMENT_IDS,
+      ...("disturbances" in changes ? ["disturbances" as const] : []),
+    ].filter((id) => EXPERIMENTS[id].appliesTo(named(design), system))) {
       for (let seed = 1; seed <= seeds; seed++) {
         const values = { ...GOOD, ...changes[experiment] };
         all = withSeed(all, { design, experiment }, { ...STAMP, seed, values });

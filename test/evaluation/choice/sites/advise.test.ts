@@ -209,3 +209,24 @@ test.each([
   const { topology } = choice.standings.find((each) => each.topology.id === design)!;
   expect(Math.abs(figureOf("highest-rate", topology, measurements).value / rate - 1)).toBeLessThan(0.2);
 });
+
+describe("roles of sites", () => {
+  const sites = { near: { machines: 2, clients: 1 }, far: { machines: 2 }, third: { machines: 1 } };
+  const file = { sites, roundTrip: { "node-node": "20ms" }, objectStore: false, needs: { lost: 0 } };
+
+  test("a site that must not lead gets the leader neither at first nor after a loss", () => {
+    const leadersIn = ({ bySite }: SiteAdvice) => [bySite.leader, ...bySite.losses.map(({ leader }) => leader)];
+    expect(leadersIn(advised(file))).toContain("near");
+    expect(leadersIn(advised({ ...file, neverLeader: "near" }))).not.toContain("near");
+  });
+
+  test("an acknowledgement from another site costs its round trip, and keeps the writes of a lost site", () => {
+    const figuresWith = (more: object) => {
+      const { fitting, others } = advised({ ...file, ...more }).choice;
+      const { bySite } = [...fitting, ...others].find(({ topology }) => topology.id === "wal-stream:semi")!;
+      return { write: whole(bySite.clients[0].write.p50), loses: bySite.losses[0].lost > 0 };
+    };
+    expect(figuresWith({})).toEqual({ write: 0, loses: true });
+    expect(figuresWith({ acknowledge: "other-site" })).toEqual({ write: 20, loses: false });
+  });
+});

@@ -1,9 +1,9 @@
 import { signal } from "@preact/signals";
-import { withSeed, type Measurements, type Series } from "../../../evaluation/saved/measurements.ts";
-import { isStruckBy, listSiteLosses } from "../../../evaluation/site-loss.ts";
-import type { System } from "../../../evaluation/system.ts";
-import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import type { MeasuringEngine } from "../../engine-room/engine.ts";
+import { withSeed, type Measurements, type Series } from "../../evaluation/saved/measurements.ts";
+import { isStruckBy, listSiteLosses } from "../../evaluation/site-loss.ts";
+import type { System } from "../../evaluation/system.ts";
+import { topologyNamed } from "../../scenarios/catalogue.ts";
+import type { MeasuringEngine } from "./engine.ts";
 
 /** How many runs have ended, and the design of the next one. */
 interface Progress {
@@ -12,8 +12,8 @@ interface Progress {
   readonly design: string;
 }
 
-/** Simulates what the answer for the reader's sites rests on, and keeps the runs while the reader looks elsewhere. */
-export class Confirmation {
+/** Measures one seed of some experiments in the browser, and keeps the runs while the reader looks elsewhere. */
+export class Measurer {
   /** The runs on the system that was last simulated. */
   readonly measured = signal<Measurements | undefined>(undefined);
   /** Undefined unless a simulation is under way. */
