@@ -88,6 +88,8 @@ class Search {
   /** The limits, apart from the RTO, that some variant has missed. Later variants are measured for them. */
   private readonly watched = new Map<Need, LimitJudgement>();
   private rto = Infinity;
+  /** The variants that the search has left for a better one, in that order. */
+  private readonly earlier: Topology[] = [];
 
   constructor(request: TuningRequest, runner: VariantRunner) {
     this.request = request;
@@ -112,6 +114,8 @@ class Search {
       confirmed.add(best.id);
       await this.confirm(best);
       if (this.findMiss(best) === undefined) break;
+      // The few runs of a step have missed something. The variant before that step may still meet the needs.
+      best = this.earlier.findLast((each) => this.findMiss(each) === undefined) ?? best;
     }
     const rejected: Rejected[] = [];
     const [miss, candidate] = [this.findMiss(best), this.judge(best)];
@@ -150,8 +154,12 @@ class Search {
         const next = this.change(start, name, value);
         if (next === undefined) break;
         const result = await this.compare(next, best, isTimerStep(setting, value));
-        if (result === "better") [best, tries] = [next, 0];
-        else if (result === "worse" || ++tries === LOOK_AHEAD) break;
+        if (result === "better") {
+          this.earlier.push(best);
+          [best, tries] = [next, 0];
+        } else if (result === "worse" || ++tries === LOOK_AHEAD) {
+          break;
+        }
       }
       if (best !== start) return best;
     }
@@ -169,7 +177,9 @@ class Search {
     if (misses.length > 0) {
       if (!(await this.measureLimits(next, misses))) return "worse";
       const [before, after] = [this.findExcess(best), this.findExcess(next)];
-      return after === 1 || after * MIN_GAIN < before ? "better" : after > before * MIN_GAIN ? "worse" : "same";
+      if (after === 1 || after * MIN_GAIN < before) return "better";
+      // A failure meets a timer in another phase, so even a shorter timer can give a longer outage.
+      return isTimer || after <= before * MIN_GAIN ? "same" : "worse";
     }
     // A switch may buy fewer failovers with safety, so only a missed need changes one.
     if (!isTimer || this.findMiss(best) !== undefined) return "worse";

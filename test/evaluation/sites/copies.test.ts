@@ -28,7 +28,6 @@ test.each([
     const formula = calculated.find((each) => each.experiment === experiment).values[value];
     const [run] = seedsOf(await simulate({ topology, system }, experiment), { design: topology.id, experiment });
     const ratio = formula / run.values[value];
-    console.error(a, b, c, value, formula, run.values[value], ratio);
     if (!(ratio <= factor && ratio >= 1 / factor)) disagreements.push({ value, formula, run: run.values[value] });
   }
   expect(disagreements).toEqual([]);

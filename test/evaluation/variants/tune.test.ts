@@ -13,20 +13,28 @@ import { measured, named } from "../support/measured.ts";
  * Tunes the lease of a stand-in for runs. Its outage is the lease and 3 s, and it fails over in each disturbance that
  * outlasts the lease.
  */
-async function tuneLease(within: string, { breaksFrom = Infinity, interruptAfter = Infinity } = {}) {
+async function tuneLease(
+  within: string,
+  { breaksFrom = Infinity, interruptAfter = Infinity, unluckyFrom = Infinity } = {},
+) {
   const { system, defaults } = readSystem({ needs: { lost: 0, writesBackWithin: within } });
   const leaseOf = (variant: Topology) =>
     Number(listDeployed(variant, system).find(({ name }) => name === "leaseTerm").value);
   const [done, verdicts] = [new Set<string>(), new Map<string, Verdict[]>()];
   const isInterrupted = () => done.size >= interruptAfter;
   const everythingOf = (variant: Topology) => {
-    const outages = FAILURE_KINDS.map((kind) => [kind, { down: leaseOf(variant) + 3 * SECOND }] as const);
+    const isUnlucky = leaseOf(variant) >= unluckyFrom && done.has(`${variant.id} all seeds`);
+    const down = isUnlucky ? 11 * SECOND : leaseOf(variant) + 3 * SECOND;
+    const outages = FAILURE_KINDS.map((kind) => [kind, { down }] as const);
     const pause = [0.5, 1, 2, 4, 8].filter((seconds) => seconds * SECOND > leaseOf(variant)).length;
     const disturbances = { pause, "disk-slow": pause, "packet-loss": pause };
     return measured({ [variant.id]: { ...Object.fromEntries(outages), disturbances } }, system, 2);
   };
-  const measure: VariantRunner["measure"] = async ({ id }, experiment) =>
-    void (isInterrupted() || done.add(`${id} ${experiment}`));
+  const measure: VariantRunner["measure"] = async ({ id }, experiment, seeds) => {
+    if (isInterrupted()) return;
+    done.add(`${id} ${experiment}`);
+    if (seeds === undefined) done.add(`${id} all seeds`);
+  };
   const runner: VariantRunner = {
     isInterrupted,
     measure,
@@ -78,6 +86,10 @@ test("gives up the best settings if their hunt finds a loss", async () => {
   expect(is).toBe("meets");
   expect(seconds).toBeLessThan(5);
   expect(rejected).toEqual([[5, "lost-write"]]);
+});
+
+test("goes back step by step if further seeds have longer outages than the first", async () => {
+  expect(await tuneLease("10s", { unluckyFrom: 2 * SECOND })).toMatchObject({ is: "meets", seconds: 1 });
 });
 
 test("says which need is missed if no value helps", async () => {
