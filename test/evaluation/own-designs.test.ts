@@ -21,7 +21,7 @@ import { completeTopology, type Design } from "../../topologies/definition/desig
 import { COMMON_FAULTS, tolerates } from "../../topologies/definition/fault-model.ts";
 import { openDatabase } from "../../topologies/index.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { measured } from "./support/measured.ts";
+import { heldBy, measured } from "./support/measured.ts";
 
 const [encoder, decoder] = [new TextEncoder(), new TextDecoder()];
 
@@ -116,7 +116,10 @@ describe("a loss that the lag does not explain", () => {
       { ...DEFAULT_SYSTEM, needs: { ...DEFAULT_SYSTEM.needs, ...needs } },
     );
   const judged = (topology: Topology, needs: Partial<System["needs"]>) => {
-    const { fitting, others } = chooseDesign([topology], measuredFor(topology, needs));
+    const { fitting, others } = chooseDesign([topology], {
+      ...measuredFor(topology, needs),
+      verdicts: [heldBy(topology.id)],
+    });
     return judgementOf([...fitting, ...others][0] as Candidate, "lost");
   };
 

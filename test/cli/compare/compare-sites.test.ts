@@ -42,7 +42,7 @@ test("the review says that the system has no object store, and which designs tha
   await answer("compare --system sites.json5 --quick --markdown review.md");
   const review = readFileSync("review.md", "utf8");
   expect(review).toMatch(/^\| objectStore +\| false +\| +\|$/m);
-  expect(review).toContain("  objectStore: false,");
+  expect(review).toContain(readFileSync("sites.json5", "utf8"));
   expect(review).toMatch(saying("review-left-out", { designs: /object-store:backup.*object-store:writer/ }));
 });
 

@@ -13,7 +13,7 @@ import { SYSTEM_FIELDS, valueOfField, withValue } from "../../../evaluation/choi
 import { DEFAULT_SYSTEM, isMeasuredAlike } from "../../../evaluation/system.ts";
 import { MILLISECOND, MINUTE } from "../../../host/time.ts";
 import { say, type Language } from "../../../messages/render.ts";
-import { measured, named } from "../../evaluation/support/measured.ts";
+import { heldBy, measured, named } from "../../evaluation/support/measured.ts";
 import { saying } from "../../support/saying.ts";
 import { answer } from "../support/faultline.ts";
 
@@ -75,8 +75,7 @@ async function compare(
       if (until !== undefined) user.abort();
       return measure(path, before, { ...wanted, designs: wanted.designs.slice(0, until) }, context);
     },
-    test: ({ design: { id }, seed }) =>
-      Promise.resolve({ design: id, variant: id, is: "held", hazardRuns: 30, huntRuns: 40, seed }),
+    test: ({ design }) => Promise.resolve(heldBy(design.id)),
   };
   await withEvaluator({ workers: 1, runners }, context, (evaluator) => compareSystem(request, evaluator));
   return out.text;
@@ -234,7 +233,7 @@ describe("faultline compare --system", () => {
       saying("system-file-syntax", { line: 2 }),
     );
     const swept = await answer(`compare --system ${systemFile("near.json5", "{}")} --sweep raft.electionTick=5..50`);
-    expect(swept.err).toContain("'raft.electionTicks'");
+    expect(swept.err).toMatch(saying("error-did-you-mean", { names: "'electionTicks'" }));
     const short = await answer(`compare --system ${systemFile("near.json5", "{}")} --sweep nod-node=0.1ms..100ms`);
     expect(short.err).toMatch(saying("error-did-you-mean", { names: "'node-node'" }));
   });
@@ -249,7 +248,7 @@ test("faultline compare --template writes a file that describes the default syst
 });
 
 describe("the command", () => {
-  test("answers with the choice, one reason, the routing and one risk, and shows the rest with --verbose", async () => {
+  test("answers with the choice, its reason, settings, test, routing and risks, and shows the rest with --verbose", async () => {
     process.chdir(folder);
     const [short, long] = [
       await answer("compare --system one-rack"),
@@ -257,9 +256,15 @@ describe("the command", () => {
     ];
     const [, paragraph] = short.out.split("\n\n");
     expect(paragraph.split(/\n(?! )/)).toEqual(
-      [choosing("raft:read-index"), saying("choice-because"), saying("routing-primary"), saying("choice-one-zone")].map(
-        (pattern): unknown => expect.stringMatching(pattern),
-      ),
+      [
+        choosing("raft:read-index"),
+        saying("tie-clocks"),
+        /electionTicks=50/,
+        saying("evidence-held"),
+        saying("routing-primary"),
+        saying("choice-one-zone"),
+        saying("yearly-chance"),
+      ].map((pattern): unknown => expect.stringMatching(pattern)),
     );
     expect([short, long].map(({ out }) => saying("choice-others").test(out))).toEqual([false, true]);
     expect(long.out).toContain(paragraph);

@@ -1,6 +1,7 @@
 import { SINGLE_VARIATIONS, type Variation } from "../../../evaluation/costs.ts";
 import { EXPERIMENT_IDS, EXPERIMENTS, type ExperimentId } from "../../../evaluation/experiments.ts";
 import { noMeasurements, withSeed, type Measurements } from "../../../evaluation/saved/measurements.ts";
+import type { Verdict } from "../../../evaluation/saved/verdicts.ts";
 import { DEFAULT_SYSTEM, type System } from "../../../evaluation/system.ts";
 import type { SeedValues } from "../../../evaluation/experiment.ts";
 import { MILLISECOND, SECOND } from "../../../host/time.ts";
@@ -8,6 +9,16 @@ import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 
 export const named = (id: string): Topology => topologyNamed(id) as Topology;
+
+/** Stands in for a test that has found nothing. */
+export const heldBy = (design: string): Verdict => ({
+  design,
+  variant: design,
+  is: "held",
+  hazardRuns: 30,
+  huntRuns: 40,
+  seed: 1,
+});
 
 const GOOD: SeedValues = {
   writeP50: MILLISECOND,

@@ -35,7 +35,9 @@ describe("the verdicts on designs", () => {
       const choice = chooseDesign(MAIN_DESIGNS, needing(needs, measured), { known });
       const fitting = choice.fitting.map(({ topology }) => topology.id);
       for (const language of languages) {
-        expect(Object.values(answerText(choice, language)).join()).not.toMatch(/[{}=]|NaN|Infinity|∞/);
+        expect(Object.values({ ...answerText(choice, language), settings: "" }).join()).not.toMatch(
+          /[{}=]|NaN|Infinity|∞/,
+        );
         for (const { id } of MAIN_DESIGNS) {
           const sentence = ownStandingText(choice, considered(id), language);
           if (language === "en")
