@@ -22,13 +22,16 @@ export const NPM: PackageManager = {
   exec: "npx",
 };
 
+/** Node has no Corepack since version 25. */
+const COREPACK = "npm install --global --force corepack && corepack enable";
+
 export const PNPM: PackageManager = {
   name: "pnpm",
   lockFiles: ["pnpm-lock.yaml"],
   install: ["install", "--frozen-lockfile"],
   add: "pnpm add --save-dev",
   exec: "pnpm exec",
-  setup: "corepack enable",
+  setup: COREPACK,
 };
 
 const MANAGERS: readonly PackageManager[] = [
@@ -40,7 +43,7 @@ const MANAGERS: readonly PackageManager[] = [
     install: ["install", "--frozen-lockfile"],
     add: "yarn add --dev",
     exec: "yarn",
-    setup: "corepack enable",
+    setup: COREPACK,
   },
   {
     name: "bun",

@@ -48,7 +48,7 @@ const GO_FILES: readonly TemplateFile[] = [
 
 const GO_SETUP = `\
       # A saved case may run differently with another version of Go, so name the one that you use.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache: false

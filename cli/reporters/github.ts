@@ -40,6 +40,7 @@ import { retestTexts } from "../../report/describe-retest.ts";
 
 /** GitHub shows at most ten errors and ten warnings of each step. */
 const MAX_OF_A_LEVEL = 10;
+const MAX_SUMMARY_BYTES = 1_000_000;
 
 /** A message that GitHub shows next to a job's results. */
 interface Annotation {
@@ -120,14 +121,21 @@ export class GitHubReporter implements Reporter {
     try {
       // Append, because other steps of the job write to the same file.
       const explanations = explained.map((seed) => explanation(report, seed, this.page, this.out));
-      appendFileSync(
-        this.summaryFile,
-        withoutDownload(summary(report, exitCode, { limits, rest }, textTerminal(language)) + explanations.join("")),
-      );
+      const head = summary(report, exitCode, { limits, rest }, textTerminal(language));
+      appendFileSync(this.summaryFile, fitSummary([head, ...explanations].map(withoutDownload)));
     } catch (error) {
       throw new OutputError(this.summaryFile, error);
     }
   }
+}
+
+/** GitHub drops a step's summary above 1 MiB. So the stories that do not fit are left out, and a longer table is cut. */
+export function fitSummary([head = "", ...stories]: readonly string[]): string {
+  const bytes = Buffer.from(head);
+  if (bytes.length > MAX_SUMMARY_BYTES)
+    return bytes.toString("utf8", 0, bytes.lastIndexOf("\n", MAX_SUMMARY_BYTES) + 1);
+  let size = bytes.length;
+  return head + stories.filter((story) => (size += Buffer.byteLength(story)) <= MAX_SUMMARY_BYTES).join("");
 }
 
 function annotationsOf(
@@ -170,13 +178,14 @@ function annotationsOf(
       return {
         level: "error",
         title: title + colon + out.say("replay-seed", { seed }),
+        // GitHub cuts an annotation after 4,096 characters, so the commands come first.
         message: [
+          replayOf(report, entry, seed),
+          ...againstLines(report, entry, seed, out),
           ...(story === undefined
             ? [what, ...(crash === undefined ? [] : [out.render(crash)])]
             : storyLines(story, out)),
           ...retestTexts(entry, language),
-          replayOf(report, entry, seed),
-          ...againstLines(report, entry, seed, out),
         ].join("\n"),
       };
     }),

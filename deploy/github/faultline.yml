@@ -29,7 +29,7 @@ jobs:
           cache: npm
       - run: npm ci
       # These two steps are for a server in Go. Name its package if that is not in the top folder.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         if: ${{ hashFiles('go.mod') != '' }}
         with:
           # A saved case may run differently with another version of Go, so name the one that you use.

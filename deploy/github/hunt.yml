@@ -35,7 +35,7 @@ jobs:
           cache: npm
       - run: npm ci
       # These two steps are for a server in Go. Name its package if that is not in the top folder.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         if: ${{ hashFiles('go.mod') != '' }}
         with:
           # A saved case may run differently with another version of Go, so name the one that you use.
@@ -43,7 +43,7 @@ jobs:
           cache: false
       - run: npx --no-install faultline build .
         if: ${{ hashFiles('go.mod') != '' }}
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         with:
           path: progress.hunt
           key: ${{ env.PROGRESS }}-${{ github.run_id }}-${{ github.run_attempt }}
@@ -53,7 +53,7 @@ jobs:
           --shard "$SHARD/$SHARDS" --resume progress.hunt --blob "out/$SHARD.blob"
         env:
           FAULTLINE_HUNT_PAGE: "off"
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: ${{ !cancelled() }}
         with:
           path: progress.hunt

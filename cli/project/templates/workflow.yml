@@ -18,7 +18,7 @@ jobs:
         run: npx --no-install faultline run ./scenario.mjs --design ./design.mjs --cases cases --seeds 500 --reporter list --reporter github --reporter html=out/report.html
         working-directory: "."
       # Each hunt goes on with the checklist where the last one ended. A cache cannot be overwritten, so each has a new key.
-      - uses: actions/cache/restore@v5
+      - uses: actions/cache/restore@v6
         if: ${{ !cancelled() }}
         with:
           path: |
@@ -29,7 +29,7 @@ jobs:
         if: ${{ !cancelled() }}
         run: npx --no-install faultline hunt ./design.mjs --time 2m --resume out/progress.hunt --reporter github --reporter html=out/hunt.html
         working-directory: "."
-      - uses: actions/cache/save@v5
+      - uses: actions/cache/save@v6
         if: ${{ !cancelled() }}
         with:
           path: |

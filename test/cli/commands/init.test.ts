@@ -125,8 +125,8 @@ test("the workflow's hunt goes on from the file that it caches, and only our fil
   const [restore, hunt, save, upload] = steps.slice(-4);
   const progress = `./${/--resume (\S+)/.exec(hunt?.run ?? "")?.[1]}\n`;
   expect([restore, save]).toMatchObject([
-    { uses: "actions/cache/restore@v5", with: { path: progress } },
-    { uses: "actions/cache/save@v5", with: { path: progress } },
+    { uses: "actions/cache/restore@v6", with: { path: progress } },
+    { uses: "actions/cache/save@v6", with: { path: progress } },
   ]);
   expect(upload?.with?.path).toBe("./out/report.html\n./out/hunt.html\n./cases\n");
 });
@@ -268,7 +268,9 @@ test("in a workspace of pnpm with submodules, the workflow and the next steps us
   expect(out).toContain("pnpm add --save-dev vitest\n  pnpm exec vitest run");
   const [checkout, , install] = stepsOf(top, WORKFLOW);
   expect(checkout).toMatchObject({ with: { submodules: "recursive" } });
-  expect(install).toEqual({ run: "corepack enable && pnpm install --frozen-lockfile" });
+  expect(install).toEqual({
+    run: "npm install --global --force corepack && corepack enable && pnpm install --frozen-lockfile",
+  });
 });
 
 test("a repository that ignores the folder gets no workflow", async () => {

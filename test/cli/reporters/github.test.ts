@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { OutputError } from "../../../files/output-file.ts";
-import { GitHubReporter } from "../../../cli/reporters/github.ts";
+import { fitSummary, GitHubReporter } from "../../../cli/reporters/github.ts";
 import { render, say } from "../../../messages/render.ts";
 import type { EntryRun } from "../../../report/entry-record.ts";
 import { textTerminal } from "../../../terminal/terminal.ts";
@@ -181,4 +181,12 @@ test("the error of a crash is in its annotation and in the job's summary, also w
   );
   expect(out.text).toContain("panic: no log");
   expect(readFileSync(file, "utf8")).toContain("panic: no log");
+});
+
+test("a summary stays below the size at which GitHub drops it", () => {
+  const line = `${"é".repeat(99)}\n`;
+  const [table, story] = [line.repeat(2_000), line.repeat(2_500)];
+  expect(fitSummary([table, story, story])).toBe(table + story);
+  const cut = fitSummary([table.repeat(3), story]);
+  expect([Buffer.byteLength(cut) < 2 ** 20, cut.endsWith(line)]).toEqual([true, true]);
 });
