@@ -12,13 +12,22 @@ import type { Memtable } from "./memtable.ts";
 import type { ReservedRoom } from "./reserved-room.ts";
 import type { ObsoleteFiles } from "./version/obsolete-files.ts";
 import { joinNumbers, type TableFile, type TableProperties, totalSize } from "./table/table-file.ts";
+import type { Version } from "./version/version.ts";
 import type { TableChanges } from "./version/version-edit.ts";
 
-/** A compaction requested through compactRange(). */
-interface ManualCompaction {
-  readonly level: number;
-  readonly from: Uint8Array | undefined;
-  readonly to: Uint8Array | undefined;
+/** An undefined end is open. */
+interface KeyRange {
+  readonly from?: Uint8Array | undefined;
+  readonly to?: Uint8Array | undefined;
+}
+
+/** A compaction that compactRange() has asked for, or the reclaimer of space. */
+interface RequestedCompaction {
+  readonly reason: "manual" | "garbage";
+  /** Returns undefined when nothing is left to do. */
+  readonly pick: (version: Version) => Compaction | undefined;
+  /** Whether a compaction may take only a part, so that another must be picked after it. */
+  readonly isStepwise: boolean;
   readonly resolve: () => void;
   readonly reject: (error: unknown) => void;
 }
@@ -43,7 +52,13 @@ export class BackgroundWork {
   private flushingAlone = false;
   private compacting = false;
   private stopping = false;
-  private readonly manual: ManualCompaction[] = [];
+  /** Manual compactions come before those that full levels need, and those of garbage after them. */
+  private readonly requests = { manual: [] as RequestedCompaction[], garbage: [] as RequestedCompaction[] };
+  /**
+   * For each table that a compaction has written: how many snapshots had been released by then, or Infinity if there was
+   * none. Until another is released, each of its versions has a reader.
+   */
+  private readonly releasedBefore = new Map<number, number>();
   private readonly stopped = new Condition();
 
   constructor(context: DatabaseContext, state: EngineState, obsolete: ObsoleteFiles, room: ReservedRoom) {
@@ -58,7 +73,7 @@ export class BackgroundWork {
   schedule(): void {
     const { context, state } = this;
     if (context.health.failed || this.stopping) {
-      this.refuseManual();
+      this.refuseRequests();
       return;
     }
     if (!this.flushing && state.immutable !== undefined && this.mayBegin()) {
@@ -66,7 +81,8 @@ export class BackgroundWork {
       const memtable = state.immutable;
       this.start("flush", () => this.flush(memtable));
     }
-    const wanted = this.manual.length > 0 || this.picker.needsCompaction(state.versions.current);
+    const { manual, garbage } = this.requests;
+    const wanted = manual.length + garbage.length > 0 || this.picker.needsCompaction(state.versions.current);
     if (!this.compacting && wanted && !this.flushingAlone && this.mayBegin()) {
       this.compacting = true;
       this.start("compaction", () => this.compactOnce());
@@ -84,24 +100,46 @@ export class BackgroundWork {
     this.context.host.spawn("delete-obsolete-files", () => this.obsolete.collect());
   }
 
-  /** Compacts a level's tables that overlap [from, to] into the next level. Resolves when that is done. */
-  private compactRange(level: number, from: Uint8Array | undefined, to: Uint8Array | undefined): Promise<void> {
-    return new Promise((resolve, reject) => {
-      this.manual.push({ level, from, to, resolve, reject });
-      this.state.stuck.get("compaction")?.wake();
-      this.schedule();
-    });
+  /**
+   * Compacts the tables that overlap some ranges, level by level, down to the deepest that has any. Await each promise
+   * before taking the next.
+   */
+  *compactLevels(ranges: readonly KeyRange[], reason: RequestedCompaction["reason"]): Generator<Promise<void>> {
+    const { context, state, picker } = this;
+    for (let level = 0; level < context.options.levelCount - 1; level++) {
+      for (const { from, to } of ranges) {
+        // The deepest level is looked up each time, since other compactions may have moved tables down.
+        if (level > 0 && level >= state.versions.current.deepestLevel(from, to)) continue;
+        // Level 0 is compacted only once, since flushes keep adding to it.
+        const isStepwise = context.standalone && level > 0;
+        yield this.request({ reason, isStepwise, pick: (version) => picker.pickRange(version, level, from, to) });
+      }
+    }
   }
 
-  /**
-   * Compacts the tables that overlap [from, to], level by level, down to the deepest that has any. Await the promise of
-   * each level before taking the next.
-   */
-  *compactLevels(from?: Uint8Array, to?: Uint8Array): Generator<Promise<void>> {
-    // The deepest level is looked up each time, since other compactions may have moved tables down.
-    for (let level = 0; level < Math.max(1, this.state.versions.current.deepestLevel(from, to)); level++) {
-      yield this.compactRange(level, from, to);
+  /** Like {@link compactLevels}, and on a standalone host it then rewrites what may have garbage on the deepest level. */
+  *compactWhole(ranges: readonly KeyRange[], reason: RequestedCompaction["reason"]): Generator<Promise<void>> {
+    const { versions, snapshots } = this.state;
+    const { released } = snapshots;
+    yield* this.compactLevels(ranges, reason);
+    if (!this.context.standalone) return;
+    const { current, lastSequence } = versions;
+    const { oldest } = snapshots.readPoints(lastSequence);
+    const deepest = ranges.flatMap(({ from, to }) => current.overlapping(current.deepestLevel(from, to), from, to));
+    for (const file of new Set(deepest)) {
+      const hasSpentDeletions = file.deletions + file.rangeDeletions > 0 && file.largestSequence <= oldest;
+      if (hasSpentDeletions || (this.releasedBefore.get(file.number) ?? -1) < released)
+        yield this.request({ reason, isStepwise: false, pick: (version) => this.picker.pickRewrite(version, file) });
     }
+  }
+
+  /** Resolves when the compaction is done. */
+  private request(wanted: Omit<RequestedCompaction, "resolve" | "reject">): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.requests[wanted.reason].push({ ...wanted, resolve, reject });
+      if (wanted.reason === "manual") this.state.stuck.get("compaction")?.wake();
+      this.schedule();
+    });
   }
 
   /** How full each level is. */
@@ -124,7 +162,7 @@ export class BackgroundWork {
     this.stopping = true;
     this.stopped.notify();
     for (const job of [...this.state.stuck.values()]) job.wake();
-    this.refuseManual();
+    this.refuseRequests();
     while (!this.idle) await this.state.changed.wait();
     await this.obsolete.collect();
   }
@@ -150,7 +188,7 @@ export class BackgroundWork {
     const { versions, log } = state;
     const retired = versions.logNumber;
     const table = await this.writeTables("flush", (newNumber) =>
-      new context.parts.FlushJob(context, state.snapshots.oldest, this.isMergedSoon(memtable)).run(
+      new context.parts.FlushJob(context, state.snapshots.readPoints(Infinity), this.isMergedSoon(memtable)).run(
         memtable,
         newNumber(),
       ),
@@ -179,28 +217,28 @@ export class BackgroundWork {
 
   private async compactOnce(): Promise<void> {
     const { state } = this;
-    const request = this.manual.shift();
+    const { manual, garbage } = this.requests;
     const version = state.versions.current;
-    // Level 0 is compacted only once, since flushes keep adding to it.
-    const stepwise = this.context.standalone && request?.level !== 0;
+    const request = manual.shift() ?? (this.picker.needsCompaction(version) ? undefined : garbage.shift());
     let goesOn = false;
     try {
-      const compaction =
+      const picked =
         request === undefined
           ? this.picker.pick(version, (level) => state.versions.compactPointer(level))
-          : this.picker.pickRange(version, request.level, request.from, request.to);
-      if (compaction !== undefined && this.context.standalone) {
+          : request.pick(version);
+      const compaction = picked && { ...picked, reason: request?.reason ?? picked.reason };
+      if (compaction !== undefined && this.context.standalone && compaction.outputLevel > compaction.level) {
         await this.compactWholeOrInSteps(compaction, request === undefined);
       } else if (compaction !== undefined) {
         await this.compact(compaction, request === undefined);
       }
-      goesOn = compaction !== undefined && stepwise;
+      goesOn = compaction !== undefined && request?.isStepwise === true;
     } catch (error) {
       request?.reject(error);
       if (request === undefined || !this.maySurvive(error)) throw error;
     }
     await this.obsolete.collect();
-    if (request !== undefined && goesOn) this.manual.unshift(request);
+    if (request !== undefined && goesOn) this.requests[request.reason].unshift(request);
     else request?.resolve();
   }
 
@@ -226,11 +264,11 @@ export class BackgroundWork {
    * would then write the same entries twice. On a full disk it goes on, since the larger one may not fit.
    */
   private isSuperseded(compaction: Compaction): boolean {
-    const [request] = this.manual;
+    const [request] = this.requests.manual;
     const { standalone, reserve } = this.context;
     if (!standalone || request === undefined || compaction.reason === "manual" || reserve?.isShort === true)
       return false;
-    const requested = this.picker.pickRange(this.state.versions.current, request.level, request.from, request.to);
+    const requested = request.pick(this.state.versions.current);
     const taken = new Set(requested && compactionInputs(requested));
     const inputs = compactionInputs(compaction);
     return taken.size > inputs.length && inputs.every((file) => taken.has(file));
@@ -266,13 +304,19 @@ export class BackgroundWork {
     });
     const moves = isTrivialMove(compaction, GRANDPARENT_TABLES * context.options.tableBytes);
     const version = compaction.version.acquire();
+    const { count, released } = this.state.snapshots;
     try {
       const merged = moves ? { outputs: compaction.upper, dropped: 0 } : await this.merge(compaction, patient);
       if (merged === undefined) return false;
       const { outputs, dropped } = merged;
       await this.install(compaction, outputs);
-      if (moves) context.counters.movedTables += outputs.length;
-      else context.counters.noteCompaction(outputLevel, totalSize(inputs), totalSize(outputs));
+      if (moves) {
+        context.counters.movedTables += outputs.length;
+      } else {
+        context.counters.noteCompaction(outputLevel, totalSize(inputs), totalSize(outputs));
+        for (const { number } of inputs) this.releasedBefore.delete(number);
+        for (const { number } of outputs) this.releasedBefore.set(number, count === 0 ? Infinity : released);
+      }
       context.trace({
         kind: "compaction-finished",
         level,
@@ -297,10 +341,9 @@ export class BackgroundWork {
       "compaction",
       async (newNumber) => {
         this.room.assertUsableFor(compaction, "picked");
-        // Later snapshots see even newer writes, so an entry that is hidden now stays hidden.
-        const oldestVisible = state.snapshots.oldest ?? state.versions.lastSequence;
+        const readPoints = state.snapshots.readPoints(state.versions.lastSequence);
         if (state.snapshots.count > 0) context.reached(ENGINE_MARKS.compactionUnderSnapshot);
-        const job = new context.parts.CompactionJob(context, compaction, oldestVisible, () => {
+        const job = new context.parts.CompactionJob(context, compaction, readPoints, () => {
           if (this.isSuperseded(compaction)) throw new SupersededError();
           return newNumber();
         });
@@ -389,7 +432,7 @@ export class BackgroundWork {
       const timer = context.host.clock.timer(Math.max(1, context.options.fullDiskDelay), wake);
       state.stuck.set(name, { error, wake });
       if (name === "flush") this.schedule();
-      else if (this.manual.length > 0) wake();
+      else if (this.requests.manual.length > 0) wake();
     });
   }
 
@@ -427,9 +470,9 @@ export class BackgroundWork {
     await this.state.versions.apply(changes);
   }
 
-  private refuseManual(): void {
+  private refuseRequests(): void {
     const { health } = this.context;
-    for (const { resolve, reject } of this.manual.splice(0)) {
+    for (const { resolve, reject } of Object.values(this.requests).flatMap((each) => each.splice(0))) {
       if (health.failed) reject(health.failedError());
       else resolve();
     }

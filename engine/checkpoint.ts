@@ -19,6 +19,15 @@ import { snapshotEdit, type VersionState } from "./version/version-state.ts";
  */
 export const UNFINISHED = ".unfinished-checkpoint";
 
+/** The options of a checkpoint. */
+export interface CheckpointOptions {
+  /**
+   * Whether the tables become hard links, where the file system has those. That takes no time and no space, but the same
+   * damage then hits the database and its checkpoint. Default: false.
+   */
+  readonly link?: boolean;
+}
+
 /** The content of a checkpoint: the database at one moment between two writes. */
 export interface CheckpointContent {
   readonly state: VersionState;
@@ -33,8 +42,8 @@ export interface CheckpointContent {
 }
 
 /**
- * Makes a copy of a database that can be opened on its own. Tables never change, so they get a second name, or are
- * copied where the file system has no links. Logs keep growing, so they are copied up to the chosen moment.
+ * Makes a copy of a database that can be opened on its own. Tables never change, so they are copied whole, or get
+ * a second name. Logs keep growing, so they are copied up to the chosen moment.
  *
  * Everything is first made durable under a temporary name; one rename then gives the checkpoint its own. After a crash
  * there is either the complete checkpoint or none. The next checkpoint of the same name removes what an interrupted one
@@ -43,6 +52,7 @@ export interface CheckpointContent {
 export class Checkpoint {
   protected readonly context: DatabaseContext;
   private readonly target: string;
+  private readonly links: boolean;
   /** The checkpoint under its temporary name. */
   protected readonly copy: EngineContext;
   /** The identity of the copy, which is also its first session. Undefined for a copy in format 1. */
@@ -50,8 +60,9 @@ export class Checkpoint {
   private readonly closedLogs: ClosedLog[] = [];
 
   /** @param target an absolute path on the database's mount that does not exist yet; its parent must exist */
-  constructor(context: DatabaseContext, target: string) {
+  constructor(context: DatabaseContext, target: string, options?: CheckpointOptions) {
     this.context = context;
+    this.links = options?.link ?? false;
     this.target = target;
     this.copy = new EngineContext(context.host, context.fs, target + UNFINISHED, context.options);
     this.identity = context.standalone ? context.newIdentity() : undefined;
@@ -115,7 +126,7 @@ export class Checkpoint {
     return name.endsWith(UNFINISHED) || (target === context.path(name) && parseFileName(name) !== undefined);
   }
 
-  /** Checks that the file which was linked by its name is the table of the manifest, without reading all of it. */
+  /** Checks that the file which was taken by its name is the table of the manifest, without reading all of it. */
   private async checkTable(file: TableFile): Promise<void> {
     const { context, copy } = this;
     const handle = await copy.fs.open(copy.path(file.name), OpenFlag.READ);
@@ -127,16 +138,15 @@ export class Checkpoint {
     }
   }
 
-  /** Links a table into the checkpoint, or copies it. */
   private async addTable(name: string): Promise<void> {
     const { fs } = this.context;
     const [from, to] = [this.context.path(name), this.copy.path(name)];
     try {
-      await fs.link(from, to);
+      if (this.links) return await fs.link(from, to);
     } catch (error) {
       if (!isLinkUnsupported(error)) throw error;
-      await copyFile(fs, from, to, this.context.options.transferBytes);
     }
+    await (fs.clone?.(from, to) ?? copyFile(fs, from, to, this.context.options.transferBytes));
   }
 
   /**

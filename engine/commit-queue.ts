@@ -8,6 +8,7 @@ import { DatabaseClosedError, DatabaseFailedError } from "./base/errors.ts";
 import type { EngineState } from "./engine-state.ts";
 import { recordBatch } from "./record-batch.ts";
 import type { ReservedRoom } from "./reserved-room.ts";
+import type { SpaceReclaimer } from "./space-reclaimer.ts";
 import { BATCH_HEADER_BYTES, WriteBatch } from "./write-batch.ts";
 
 /** A queued write, or a queued section that runs between two writes. */
@@ -39,17 +40,25 @@ export class CommitQueue {
   private readonly state: EngineState;
   private readonly room: ReservedRoom;
   private readonly background: BackgroundWork;
+  private readonly reclaimer: SpaceReclaimer;
   private queue: PendingCommit[] = [];
   private head = 0;
   private leading = false;
   private readonly whenIdle: (() => void)[] = [];
   private readonly merged = new WriteBatch();
 
-  constructor(context: EngineContext, state: EngineState, room: ReservedRoom, background: BackgroundWork) {
+  constructor(
+    context: EngineContext,
+    state: EngineState,
+    room: ReservedRoom,
+    background: BackgroundWork,
+    reclaimer: SpaceReclaimer,
+  ) {
     this.context = context;
     this.state = state;
     this.room = room;
     this.background = background;
+    this.reclaimer = reclaimer;
   }
 
   /**
@@ -144,12 +153,15 @@ export class CommitQueue {
       await context.held.check(sync ? undefined : "lock");
       context.health.assertHealthy();
     }
+    const { session } = state.versions.recorded;
+    if (sync && session !== undefined) await state.mark.write(session, this.synced, state.log.number);
     state.memtable.addBatch(record);
     context.counters.groups++;
     context.counters.changes += batch.count;
     context.counters.writtenBytes += record.length - BATCH_HEADER_BYTES;
     // This comes last, so that a reader sees all of the group or nothing.
     state.versions.lastSequence += batch.count;
+    this.reclaimer.schedule();
     if (context.host.recorder !== undefined) recordBatch(context, record, { kind: "key-stored", synced: sync });
     const { write, byte } = context.options.cpuCosts;
     context.cpu.charge(write * batch.count + byte * record.length);
@@ -268,7 +280,7 @@ export class CommitQueue {
   /** Frees the space of the deleted keys, while the reserve still has room for the compactions that do it. */
   private async freeDeleted(): Promise<void> {
     try {
-      for (const compacted of this.background.compactLevels()) await compacted;
+      for (const compacted of this.background.compactLevels([{}], "manual")) await compacted;
     } catch (error) {
       // The log may still have room for the deletion.
       if (!isFileSystemError(error, "ENOSPC")) throw error;

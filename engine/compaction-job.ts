@@ -2,8 +2,8 @@ import { compareBytes, copyRange, NO_BYTES, withCapacity } from "./base/bytes.ts
 import type { Compaction } from "./version/compaction.ts";
 import { compactionInputs } from "./version/compaction.ts";
 import type { InternalIterator } from "./table/internal-iterator.ts";
-import type { Entry } from "./base/internal-key.ts";
-import { EntryType, MAX_SEQUENCE, TRAILER_BYTES } from "./base/internal-key.ts";
+import type { ReadPoints } from "./base/read-points.ts";
+import { Entry, EntryType, MAX_SEQUENCE, TRAILER_BYTES } from "./base/internal-key.ts";
 import { MergingIterator } from "./table/merging-iterator.ts";
 import { RangeTombstones } from "./table/range-tombstones.ts";
 import type { TableBuilder } from "./table/table-builder.ts";
@@ -17,8 +17,7 @@ export const GRANDPARENT_TABLES = 10;
 export class CompactionJob {
   private readonly context: DatabaseContext;
   private readonly compaction: Compaction;
-  /** Every snapshot in use, and every later read, is at this sequence number or above. */
-  protected readonly oldestVisible: number;
+  protected readonly readPoints: ReadPoints;
   private readonly newNumber: () => number;
   private builder: TableBuilder | undefined;
   private readonly outputs: TableProperties[] = [];
@@ -28,6 +27,8 @@ export class CompactionJob {
   private key: Uint8Array = NO_BYTES;
   private keyLength = -1;
   private newerSequence = MAX_SEQUENCE;
+  /** A deletion of the current key that is needed only if a snapshot keeps an older value; 0 if there is none. */
+  private heldDeletion = 0;
 
   /**
    * For each deeper level, the first table that does not end before the current key. Keys only rise, so this never
@@ -46,14 +47,11 @@ export class CompactionJob {
   /** The key of a split, until the outputs have reached it. */
   private splitKey: Uint8Array | undefined;
 
-  /**
-   * @param oldestVisible the sequence number of the oldest snapshot, or of the last write when there is none
-   * @param newNumber returns a new file number for each output
-   */
-  constructor(context: DatabaseContext, compaction: Compaction, oldestVisible: number, newNumber: () => number) {
+  /** @param newNumber returns a new file number for each output */
+  constructor(context: DatabaseContext, compaction: Compaction, readPoints: ReadPoints, newNumber: () => number) {
     this.context = context;
     this.compaction = compaction;
-    this.oldestVisible = oldestVisible;
+    this.readPoints = readPoints;
     this.newNumber = newNumber;
     this.splitKey = compaction.splitKey;
   }
@@ -93,18 +91,11 @@ export class CompactionJob {
   }
 
   /**
-   * Whether an entry can be left out because a newer one of its key, at `newerSequence`, hides it from every reader.
-   */
-  private isHidden(newerSequence: number): boolean {
-    return newerSequence <= this.oldestVisible;
-  }
-
-  /**
    * Whether a deletion can be left out: every reader sees it, and no deeper level can have an entry that it hides.
    * Older entries on the output level are among the inputs, and are left out too.
    */
   protected mayDropDeletion(sequence: number): boolean {
-    return sequence <= this.oldestVisible && !this.deeperLevelsMayHaveKey();
+    return sequence <= this.readPoints.oldest && !this.deeperLevelsMayHaveKey();
   }
 
   /**
@@ -161,20 +152,42 @@ export class CompactionJob {
   }
 
   private put(entry: Entry): Promise<void> | undefined {
-    const newer = this.newerSequence;
-    this.newerSequence = entry.sequence;
-    if (
-      this.isHidden(newer) ||
-      this.isRangeDeleted(entry) ||
-      (entry.type === EntryType.DELETION && this.mayDropDeletion(entry.sequence))
-    ) {
-      this.dropped_++;
-      if (entry.type === EntryType.DELETION && !this.isHidden(newer)) this.recordDrop(entry);
-      this.context.cpu.charge(this.context.options.cpuCosts.tableEntry);
-      return this.context.cpu.pay();
+    const { sequence } = entry;
+    // If the first reader that could see the entry sees something newer instead, then so does every later reader.
+    const point = this.readPoints.firstSeeing(sequence);
+    const isHidden = this.newerSequence <= point;
+    const isDeletion = entry.type === EntryType.DELETION;
+    this.newerSequence = sequence;
+    if (isHidden || this.isRangeDeleted(entry, point) || (isDeletion && this.mayDropDeletion(sequence))) {
+      if (isDeletion && !isHidden) this.recordDrop(entry);
+      return this.drop();
     }
+    if (isDeletion && sequence > this.readPoints.oldest && !this.deeperLevelsMayHaveKey()) {
+      this.heldDeletion = sequence;
+      return this.drop();
+    }
+    return this.heldDeletion === 0 ? this.add(entry) : this.addAfterHeldDeletion(entry);
+  }
+
+  private drop(): Promise<void> | undefined {
+    this.dropped_++;
+    this.context.cpu.charge(this.context.options.cpuCosts.tableEntry);
+    return this.context.cpu.pay();
+  }
+
+  private add(entry: Entry): Promise<void> | undefined {
     if (this.builder === undefined) return this.beginOutput().then((builder) => builder.add(entry));
     return this.builder.add(entry);
+  }
+
+  private async addAfterHeldDeletion(entry: Entry): Promise<void> {
+    const deletion = new Entry(this.key);
+    deletion.keyEnd = this.keyLength;
+    deletion.sequence = this.heldDeletion;
+    this.heldDeletion = 0;
+    this.dropped_--;
+    await this.add(deletion);
+    await this.add(entry);
   }
 
   /** Records that a deletion is left out, after which any older value of its key would be visible again. */
@@ -186,7 +199,7 @@ export class CompactionJob {
     const below = version.levels.slice(outputLevel + 1).flat();
     const reasons = {
       sequence: entry.sequence,
-      oldestVisible: this.oldestVisible,
+      oldestVisible: this.readPoints.oldest,
       tablesBelowWithKeyInRange: below.filter(
         ({ smallest, largest }) => compareBytes(smallest.userKey, key) <= 0 && compareBytes(key, largest.userKey) <= 0,
       ).length,
@@ -207,6 +220,7 @@ export class CompactionJob {
     this.key = withCapacity(this.key, 0, this.keyLength);
     copyRange(entry.keyData, entry.keyStart, entry.keyEnd, this.key, 0);
     this.newerSequence = MAX_SEQUENCE;
+    this.heldDeletion = 0;
     this.passGrandparents(entry);
   }
 
@@ -266,17 +280,14 @@ export class CompactionJob {
 
   private async takeRangeDeletions(): Promise<void> {
     this.tombstones = await this.compaction.version.rangeDeletionsOf(this.inputs);
-    this.keptTombstones = this.tombstones.needed(
-      this.oldestVisible,
-      (from, to) => !this.mayDropRangeDeletion(from, to),
-    );
+    this.keptTombstones = this.tombstones.needed(this.readPoints, (from, to) => !this.mayDropRangeDeletion(from, to));
   }
 
-  /** Whether every reader sees an entry as deleted by one of the inputs' range deletes. */
-  private isRangeDeleted(entry: Entry): boolean {
+  /** Whether a reader at `point` sees an entry as deleted by one of the inputs' range deletes. */
+  private isRangeDeleted(entry: Entry, point: number): boolean {
     if (this.tombstones.empty) return false;
     const { keyData, keyStart, keyEnd } = entry;
-    return this.tombstones.cover(keyData, keyStart, keyEnd, this.oldestVisible) > entry.sequence;
+    return this.tombstones.cover(keyData, keyStart, keyEnd, point) > entry.sequence;
   }
 
   /** The tables that were read. */

@@ -249,6 +249,7 @@ export class DatabaseIterator {
       const entry = inner.entry;
       const range = this.coverage.deleterOf(entry);
       if (range !== undefined) {
+        if (range instanceof Promise) return range.then(this.settleForwards);
         if (this.isBeyondEnd()) break;
       } else if (entry.sequence <= this.sequence) {
         const hidden = this.skipping && this.compareToSaved() <= 0;
@@ -282,6 +283,7 @@ export class DatabaseIterator {
     while (inner.valid) {
       const entry = inner.entry;
       const range = this.coverage.deleterOf(entry);
+      if (range instanceof Promise) return range.then(this.collectBackwards);
       if (entry.sequence <= this.sequence) {
         if (this.savedType !== EntryType.DELETION && this.compareToSaved() < 0) break;
         if (this.isInnerBeforeStart()) break;

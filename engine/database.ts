@@ -6,6 +6,7 @@ import { type FileSystemError, isFileSystemError } from "../host/file-system-err
 import { BackgroundWork } from "./background-work.ts";
 import { assertBytes, ownBytes, ownKey } from "./base/bytes.ts";
 import { Condition } from "./base/condition.ts";
+import type { CheckpointOptions } from "./checkpoint.ts";
 import { CommitQueue } from "./commit-queue.ts";
 import type { DatabaseContext } from "./parts.ts";
 import { reasonOf } from "./base/context.ts";
@@ -23,14 +24,16 @@ import { TableCache } from "./table/table-cache.ts";
 import { type DatabaseMetrics, metricsOf } from "./metrics.ts";
 import { ObsoleteFiles } from "./version/obsolete-files.ts";
 import { HeldReads } from "./held-reads.ts";
-import type { RecoveryMode } from "./recovery.ts";
+import type { DroppedEnd, RecoveryMode } from "./recovery.ts";
 import { ReservedRoom } from "./reserved-room.ts";
 import type { Snapshot } from "./snapshot.ts";
 import { SnapshotList } from "./snapshot.ts";
 import type { VerificationReport } from "./verification.ts";
 import type { Version } from "./version/version.ts";
 import { FullScans } from "./full-scans.ts";
+import { SpaceReclaimer } from "./space-reclaimer.ts";
 import { SpareBatches } from "./spare-batches.ts";
+import { SyncedMark } from "./synced-mark.ts";
 import type { WriteBatch } from "./write-batch.ts";
 
 /** The options of a single write or batch. */
@@ -49,6 +52,7 @@ export interface ReadOptions {
 }
 
 const WRITE_OPTIONS = { sync: false };
+const CHECKPOINT_OPTIONS = { link: false };
 const READ_OPTIONS = { snapshot: 0 };
 const ITERATOR_OPTIONS = { ...RANGE_OPTIONS, ...READ_OPTIONS };
 
@@ -62,12 +66,14 @@ export class Database {
   private readonly obsolete: ObsoleteFiles;
   private readonly room: ReservedRoom;
   private readonly background: BackgroundWork;
+  private readonly reclaimer: SpaceReclaimer;
   private readonly commits: CommitQueue;
   private readonly scans: FullScans;
   private readonly reads: HeldReads;
   private readonly spare = new SpareBatches();
   private lock: FileLock | undefined;
   private closing: Promise<void> | undefined;
+  private dropped_: readonly DroppedEnd[] = [];
 
   constructor(context: DatabaseContext) {
     const { parts } = context;
@@ -82,15 +88,19 @@ export class Database {
       fullDisk: undefined,
       stuck: new Map(),
       log: new parts.WriteAheadLog(context),
+      mark: new SyncedMark(context),
       versions,
       tables,
-      snapshots: new SnapshotList(),
+      snapshots: new SnapshotList((sequence) => {
+        if (sequence < versions.lastSequence) this.reclaimer.schedule();
+      }),
       changed: new Condition(),
     };
     this.reads = new HeldReads(context, () => this.background.collectSoon());
     this.room = new ReservedRoom(context, this.state, this.reads);
     this.background = new BackgroundWork(context, this.state, this.obsolete, this.room);
-    this.commits = new CommitQueue(context, this.state, this.room, this.background);
+    this.reclaimer = new SpaceReclaimer(context, this.state, this.background, () => this.flush());
+    this.commits = new CommitQueue(context, this.state, this.room, this.background, this.reclaimer);
     this.scans = new FullScans(context, this.state, this.commits, this.obsolete, this.background);
     context.health.onFailure((error) => {
       context.trace({ kind: "database-failed", reason: reasonOf(error) });
@@ -112,6 +122,7 @@ export class Database {
       if (context.standalone && context.hooks.lock === undefined) await context.held.hold("lock", LOCK_NAME);
       if (context.reserve !== undefined) await context.reserve.open();
       await recovery.run(mode);
+      this.dropped_ = recovery.dropped;
       if (context.reserve !== undefined && !context.health.failed) await this.room.adjust();
     } catch (error) {
       context.health.close();
@@ -127,6 +138,7 @@ export class Database {
     });
     context.show?.({ kind: "database", look: () => (context.health.isClosed ? undefined : lookAt(state)) });
     this.background.schedule();
+    this.reclaimer.schedule();
   }
 
   /**
@@ -248,13 +260,13 @@ export class Database {
   }
 
   /**
-   * Compacts the tables that overlap [from, to], level by level, down to the deepest that has any. An undefined end is
-   * open.
+   * Compacts the tables that overlap [from, to], level by level, down to the deepest that has any. Of those keys, only
+   * the values that a reader can see remain. An undefined end is open.
    */
   async compactRange(from?: Uint8Array, to?: Uint8Array): Promise<void> {
-    const [first, last] = [ownKey(from, "a key"), ownKey(to, "a key")];
+    const range = { from: ownKey(from, "a key"), to: ownKey(to, "a key") };
     await this.flush();
-    for (const compacted of this.background.compactLevels(first, last)) await compacted;
+    for (const compacted of this.background.compactWhole([range], "manual")) await compacted;
     if (this.context.reserve !== undefined) await this.room.trim();
   }
 
@@ -283,9 +295,10 @@ export class Database {
    * @throws CorruptionError a log is damaged or missing, or a table was replaced
    * @throws DatabaseFailedError, DatabaseClosedError, FileSystemError
    */
-  async checkpoint(directory: string): Promise<number> {
+  async checkpoint(directory: string, options?: CheckpointOptions): Promise<number> {
     this.context.health.assertWritable();
-    return this.scans.checkpoint(normalizePath(this.context.fs, directory));
+    checkOptionNames(options, CHECKPOINT_OPTIONS);
+    return this.scans.checkpoint(normalizePath(this.context.fs, directory), options);
   }
 
   /**
@@ -323,7 +336,7 @@ export class Database {
    * @throws DatabaseFailedError
    */
   async settled(): Promise<void> {
-    while (!this.background.idle) {
+    for (this.reclaimer.hurry(); !this.background.idle || !this.reclaimer.idle; this.reclaimer.hurry()) {
       this.context.health.assertHealthy();
       this.assertRoom();
       await this.state.changed.wait();
@@ -345,6 +358,14 @@ export class Database {
   /** Why a flush or compaction waits for space on the disk, and writes may have to; undefined while none does. */
   get fullDisk(): FileSystemError | undefined {
     return this.state.fullDisk;
+  }
+
+  /**
+   * What opening has dropped from the logs after a crash. It looked like a write that the crash has torn, but damage can
+   * look the same.
+   */
+  get dropped(): readonly DroppedEnd[] {
+    return this.dropped_;
   }
 
   /** The version of tables that reads see. */
@@ -393,6 +414,7 @@ export class Database {
     await this.scans.ended();
     await this.commits.idle();
     await this.background.stop();
+    if (context.standalone) await this.reclaimer.stop();
     const errors: unknown[] = [];
     if (!health.failed) await collect(errors, () => (context.standalone ? this.recordClose() : state.log.sync()));
     // Report the failure if no caller has seen it. After a clean close, callers assume that everything is durable.
@@ -408,11 +430,12 @@ export class Database {
 
   /** Makes the logs durable, and then records in a new manifest where they end. */
   private async recordClose(): Promise<void> {
-    const { log, versions } = this.state;
+    const { log, versions, mark } = this.state;
     // Even a log without writes must show that it belongs to the manifest.
     await log.nameOwner();
     await log.sync();
     await versions.apply({ added: [], deleted: [], closedLogs: log.syncedFrom(versions.logNumber) });
+    await mark.remove();
     await this.obsolete.collect();
   }
 
@@ -423,7 +446,8 @@ export class Database {
     await collect(errors, () => state.tables.close());
     await collect(errors, () => state.log.close());
     await collect(errors, () => state.versions.close());
-    const { reserve } = this.context;
+    const { reserve, standalone } = this.context;
+    if (standalone) await collect(errors, () => state.mark.close());
     if (reserve !== undefined) await collect(errors, () => reserve.close());
     // The lock comes last: no other instance may start before everything else is released.
     await collect(errors, async () => this.lock?.release());

@@ -3,6 +3,7 @@ import type { Condition } from "./base/condition.ts";
 import type { DatabaseLook } from "./base/exhibits.ts";
 import type { Memtable } from "./memtable.ts";
 import type { SnapshotList } from "./snapshot.ts";
+import type { SyncedMark } from "./synced-mark.ts";
 import type { TableCache } from "./table/table-cache.ts";
 import type { VersionSet } from "./version/version-set.ts";
 import type { WriteAheadLog } from "./write-ahead-log.ts";
@@ -27,6 +28,7 @@ export interface EngineState {
   /** The jobs that wait, one by one. Only on a standalone host. */
   readonly stuck: Map<BackgroundJob, StuckJob>;
   readonly log: WriteAheadLog;
+  readonly mark: SyncedMark;
   readonly versions: VersionSet;
   readonly tables: TableCache;
   readonly snapshots: SnapshotList;

@@ -1,3 +1,4 @@
+import { ReadPoints } from "./base/read-points.ts";
 import type { Memtable } from "./memtable.ts";
 import { withoutRedundant } from "./table/range-tombstones.ts";
 import type { DatabaseContext } from "./parts.ts";
@@ -6,16 +7,13 @@ import type { TableProperties } from "./table/table-file.ts";
 /** Writes a memtable to a table of level 0. */
 export class FlushJob {
   private readonly context: DatabaseContext;
-  private readonly oldestVisible: number;
+  private readonly readPoints: ReadPoints;
   private readonly isShortLived: boolean;
 
-  /**
-   * @param oldestVisible the sequence number of the oldest snapshot, if there is one
-   * @param isShortLived whether a compaction is about to rewrite the table, so that compressing it would be in vain
-   */
-  constructor(context: DatabaseContext, oldestVisible = Infinity, isShortLived = false) {
+  /** @param isShortLived whether a compaction is about to rewrite the table, so that compressing it would be in vain */
+  constructor(context: DatabaseContext, readPoints = new ReadPoints(), isShortLived = false) {
     this.isShortLived = isShortLived;
-    this.oldestVisible = oldestVisible;
+    this.readPoints = readPoints;
     this.context = context;
   }
 
@@ -54,7 +52,7 @@ export class FlushJob {
         const pending = builder.add(iterator.entry);
         if (pending !== undefined) await pending;
       }
-      for (const tombstone of withoutRedundant(memtable.tombstones, this.oldestVisible))
+      for (const tombstone of withoutRedundant(memtable.tombstones, this.readPoints))
         builder.addRangeDeletion(tombstone);
       const table = await builder.finish();
       await named;

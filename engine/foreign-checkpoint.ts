@@ -16,7 +16,7 @@ const ATTEMPTS = 10;
 /**
  * Makes a checkpoint of a database from its files alone, to take over from a writer that may be gone or only slow. It
  * writes nothing to the database and takes no lock. The checkpoint has every write that was durable at the start, and
- * perhaps the first of those that a running writer adds meanwhile.
+ * perhaps the first of those that a running writer adds meanwhile. Its tables are hard links, so that a takeover is quick.
  */
 export class ForeignCheckpoint {
   private readonly context: DatabaseContext;
@@ -34,7 +34,7 @@ export class ForeignCheckpoint {
     if (context.standalone) await refuseForeignDirectory(context);
     for (let attempt = 1; ; attempt++) {
       try {
-        const checkpoint = new context.parts.Checkpoint(context, target);
+        const checkpoint = new context.parts.Checkpoint(context, target, { link: true });
         await checkpoint.run(await this.sample());
         return;
       } catch (error) {

@@ -1,4 +1,5 @@
 import type { BackgroundWork } from "./background-work.ts";
+import type { CheckpointOptions } from "./checkpoint.ts";
 import type { CommitQueue } from "./commit-queue.ts";
 import type { DatabaseContext } from "./parts.ts";
 import type { EngineState } from "./engine-state.ts";
@@ -45,8 +46,8 @@ export class FullScans {
    * See {@link Database.checkpoint}. Checkpoints run one at a time, since two of the same name would write to each
    * other's files.
    */
-  checkpoint(directory: string): Promise<number> {
-    return this.scan(() => this.checkpoints.run(() => this.checkpointOnce(directory)));
+  checkpoint(directory: string, options?: CheckpointOptions): Promise<number> {
+    return this.scan(() => this.checkpoints.run(() => this.checkpointOnce(directory, options)));
   }
 
   /** Resolves when all that are running have ended, successfully or not. */
@@ -75,7 +76,7 @@ export class FullScans {
     });
   }
 
-  private async checkpointOnce(directory: string): Promise<number> {
+  private async checkpointOnce(directory: string, options?: CheckpointOptions): Promise<number> {
     const { context } = this;
     const { versions, log } = this.state;
     const content = await this.between(async () => {
@@ -93,7 +94,7 @@ export class FullScans {
       };
     });
     if (context.standalone) await context.held.assertInPlace();
-    await new context.parts.Checkpoint(context, directory).run(content);
+    await new context.parts.Checkpoint(context, directory, options).run(content);
     return content.sequence;
   }
 

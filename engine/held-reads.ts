@@ -46,7 +46,7 @@ export class HeldReads {
   ): DatabaseIterator {
     const inMemory = memtables.map((memtable) => memtable.iterator(this.context.standalone));
     const merged = new MergingIterator([...inMemory, ...version.iterators()]);
-    const coverage = new RangeCoverage(memtables, version, sequence);
+    const coverage = new RangeCoverage(memtables, version.rangeDeletions, sequence, this.context.standalone);
     const iterator = new DatabaseIterator(this.context, merged, coverage, sequence, options, (closed) => {
       this.iterators.delete(closed);
       version.release();

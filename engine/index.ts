@@ -2,6 +2,7 @@
 export { compareBytes, copyRange, NO_BYTES, withCapacity } from "./base/bytes.ts";
 export { ByteReader, ByteWriter, MalformedBytesError, putVarint } from "./base/coding.ts";
 export { Condition } from "./base/condition.ts";
+export type { CheckpointOptions } from "./checkpoint.ts";
 export type { Database, ReadOptions, WriteOptions } from "./database.ts";
 export type { DatabaseIterator, KeyValue } from "./database-iterator.ts";
 export {
@@ -33,6 +34,7 @@ export { DEFAULT_OPTIONS, STANDALONE_OPTIONS, type CpuCosts, type EngineOptions 
 export { checkpointForeignDatabase, openDatabase, openReadOnlyDatabase, type DatabaseSettings } from "./open.ts";
 export { defaultEngineParts, type EngineParts } from "./parts.ts";
 export type { ReadOnlyDatabase } from "./read-only-database.ts";
+export type { DroppedEnd } from "./recovery.ts";
 export type { LostRange } from "./salvage/damaged-files.ts";
 export { salvageDatabase, type SalvageReport } from "./salvage/salvage-database.ts";
 export type { Snapshot } from "./snapshot.ts";

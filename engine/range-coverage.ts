@@ -1,38 +1,40 @@
 import type { Entry } from "./base/internal-key.ts";
-import type { Pending } from "./base/maybe-promise.ts";
+import type { MaybePromise, Pending } from "./base/maybe-promise.ts";
 import type { Memtable } from "./memtable.ts";
-import type { RangeTombstone, RangeTombstones } from "./table/range-tombstones.ts";
-import type { Version } from "./version/version.ts";
+import type { RangeTombstone } from "./table/range-tombstones.ts";
+import type { StoredRangeDeletions } from "./version/stored-range-deletions.ts";
 
 /** The range deletes that apply to a read of memtables and a version as of one sequence number. */
 export class RangeCoverage {
   private readonly memtables: readonly Memtable[];
-  private readonly version: Version;
+  private readonly stored: StoredRangeDeletions;
   private readonly sequence: number;
-  private stored: RangeTombstones | undefined;
-  private none = false;
+  private readonly none: boolean;
+  private isLoaded: boolean;
   /** The range delete that was found last. It mostly deletes the next entry too. */
   private last: RangeTombstone | undefined;
 
-  /** @param version the caller holds it */
-  constructor(memtables: readonly Memtable[], version: Version, sequence: number) {
+  /**
+   * @param stored those of a version that the caller holds
+   * @param isLazy whether a table's range deletes are read only when an entry lies within that table's keys
+   */
+  constructor(memtables: readonly Memtable[], stored: StoredRangeDeletions, sequence: number, isLazy: boolean) {
     // A range delete that is added later has a higher sequence number, and does not count.
     this.memtables = memtables.filter((memtable) => memtable.tombstones.length > 0);
-    this.version = version;
+    this.stored = stored;
     this.sequence = sequence;
+    this.none = stored.empty && this.memtables.length === 0;
+    this.isLoaded = isLazy;
   }
 
-  /** Reads the range deletes of the tables, once. Call it before {@link deleterOf}. */
+  /** Reads the range deletes of all tables, once, unless that is left to {@link deleterOf}. */
   load(): Pending {
-    if (this.stored !== undefined) return undefined;
-    const found = this.version.rangeDeletions();
-    if (found instanceof Promise) return found.then((tombstones) => this.adopt(tombstones));
-    this.adopt(found);
-    return undefined;
+    if (this.isLoaded) return undefined;
+    return this.stored.loadAll()?.then(() => void (this.isLoaded = true));
   }
 
-  /** Finds a later range delete that deletes an entry. */
-  deleterOf(entry: Entry): RangeTombstone | undefined {
+  /** Finds a later range delete that deletes an entry. After a promise, call it again. */
+  deleterOf(entry: Entry): MaybePromise<RangeTombstone | undefined> {
     if (this.none) return undefined;
     const { keyData, keyStart, keyEnd, sequence } = entry;
     const { last } = this;
@@ -42,12 +44,8 @@ export class RangeCoverage {
       const found = memtable.findTombstone(keyData, keyStart, keyEnd, this.sequence);
       if (found !== undefined && found.sequence > sequence) return (this.last = found);
     }
-    const found = this.stored?.find(keyData, keyStart, keyEnd, this.sequence);
+    const found = this.stored.find(keyData.subarray(keyStart, keyEnd), this.sequence);
+    if (found instanceof Promise) return found;
     return found !== undefined && found.sequence > sequence ? (this.last = found) : undefined;
-  }
-
-  private adopt(stored: RangeTombstones): void {
-    this.stored = stored;
-    this.none = stored.empty && this.memtables.length === 0;
   }
 }

@@ -23,6 +23,7 @@ import type { Memtable } from "./memtable.ts";
 import { Mutex } from "./base/mutex.ts";
 import { HeldReads } from "./held-reads.ts";
 import { bloomHash } from "./table/bloom-filter.ts";
+import { checkSynced, readSyncedMark } from "./synced-mark.ts";
 import { TableCache } from "./table/table-cache.ts";
 import { joinNumbers, type TableFile } from "./table/table-file.ts";
 import { Verification, type VerificationReport } from "./verification.ts";
@@ -279,10 +280,13 @@ export class ReadOnlyDatabase {
     confirm?: () => Promise<void>,
   ): Promise<FollowedLogs> {
     const follows = this.context.options.followLog !== "no";
+    // The mark is read first, so that a running writer's logs have all that it names.
+    const isOpening = follows && this.context.standalone && this.manifest === undefined;
+    const synced = isOpening ? await readSyncedMark(this.context, state) : 0;
     const logs = follows ? await this.follower.catchUp(state, known) : NO_LOGS;
-    if (confirm === undefined) return logs;
     try {
-      await confirm();
+      checkSynced(synced, state, logs.sequence, logs.logs.at(-1)?.number ?? state.logNumber);
+      if (confirm !== undefined) await confirm();
       return logs;
     } catch (error) {
       await this.follower.release(logs, known);

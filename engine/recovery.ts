@@ -1,4 +1,4 @@
-import { OpenFlag } from "../host/file-system.ts";
+import { type FileHandle, OpenFlag } from "../host/file-system.ts";
 import { FileSystemError, isFileSystemError } from "../host/file-system-error.ts";
 import { MalformedBytesError } from "./base/coding.ts";
 import type { DatabaseContext } from "./parts.ts";
@@ -6,6 +6,7 @@ import { recordBatch } from "./record-batch.ts";
 import type { CurrentFile } from "./version/current-file.ts";
 import type { EngineState } from "./engine-state.ts";
 import { CorruptionError, DatabaseExistenceError, emptyLog } from "./base/errors.ts";
+import { readFully } from "./base/file-io.ts";
 import {
   CURRENT_NAME,
   logName,
@@ -22,6 +23,7 @@ import { ENGINE_MARKS } from "./marks.ts";
 import { Memtable } from "./memtable.ts";
 import { checkNeededLogs, expectedLog } from "./needed-logs.ts";
 import { ownFiles } from "./own-files.ts";
+import { checkSynced, readSyncedMark } from "./synced-mark.ts";
 import type { ObsoleteFiles } from "./version/obsolete-files.ts";
 import type { NewTable } from "./version/version-edit.ts";
 import { EMPTY_STATE, type VersionState } from "./version/version-state.ts";
@@ -33,6 +35,16 @@ import { batchCount, batchSequence } from "./write-batch.ts";
  */
 export type RecoveryMode = "usual" | "tidy" | "reading";
 
+/** The end of a log that a recovery has dropped. */
+export interface DroppedEnd {
+  /** The log's name within the database's directory. */
+  readonly file: string;
+  /** Where its last complete write ends. */
+  readonly offset: number;
+  /** How many bytes followed, without the zeros at the end. */
+  readonly bytes: number;
+}
+
 /**
  * Recovers a database from its files, or creates a new one.
  *
@@ -42,6 +54,8 @@ export type RecoveryMode = "usual" | "tidy" | "reading";
  * what the next recovery needs.
  */
 export class Recovery {
+  /** Only on a standalone host. */
+  readonly dropped: DroppedEnd[] = [];
   private readonly context: DatabaseContext;
   private readonly state: EngineState;
   private readonly currentFile: CurrentFile;
@@ -111,6 +125,7 @@ export class Recovery {
       await this.replay(number, this.tailOf(index, logs));
     }
     if (next !== undefined) await this.replay(next, "torn", nextLogName(next));
+    if (context.standalone) await this.checkLogEnd(logs.at(-1) ?? versions.logNumber);
     if (!this.writes) {
       const full = new FileSystemError("ENOSPC", "open", context.directory);
       full.message +=
@@ -247,6 +262,18 @@ export class Recovery {
     throw new CorruptionError(manifest, undefined, `it needs ${needed}, which is missing, before ${later}`);
   }
 
+  private async checkLogEnd(newest: number): Promise<void> {
+    const { recorded } = this.state.versions;
+    checkSynced(await readSyncedMark(this.context, recorded), recorded, (this.expectedSequence ?? 1) - 1, newest);
+  }
+
+  private async noteDropped(handle: FileHandle, file: string, offset: number): Promise<void> {
+    const rest = new Uint8Array(Math.max(0, (await handle.stat()).size - offset));
+    await readFully(handle, rest, 0, rest.length, offset);
+    const bytes = rest.findLastIndex((byte) => byte !== 0) + 1;
+    if (bytes > 0) this.dropped.push({ file, offset, bytes });
+  }
+
   private async replay(number: number, tail: LogTail, name = logName(number)): Promise<void> {
     const { context, state } = this;
     const handle = await context.fs.open(context.path(name), OpenFlag.READ);
@@ -254,12 +281,19 @@ export class Recovery {
     try {
       const reader = new context.parts.LogReader(handle, name, number, tail);
       reader.expect(expectedLog(state.versions.recorded, number));
+      let droppedFrom: number | undefined;
       for (;;) {
         const offset = reader.offset;
         const record = await reader.next();
-        if (record === undefined) break;
+        if (record === undefined) {
+          if (reader.tornAt !== undefined) droppedFrom = reader.offset;
+          break;
+        }
         // A power loss may have taken the end of the log before. Nothing in this one was durable then, so it goes too.
-        if (records === 0 && name !== logName(number) && batchSequence(record) !== this.expectedSequence) break;
+        if (records === 0 && name !== logName(number) && batchSequence(record) !== this.expectedSequence) {
+          droppedFrom = 0;
+          break;
+        }
         records++;
         this.replayRecord(record, name, offset);
         // A write that was logged just before a crash becomes visible only here.
@@ -275,6 +309,7 @@ export class Recovery {
       }
       if (records === 0 && tail === "complete") throw emptyLog(name);
       if (reader.tornAt !== undefined) context.reached(ENGINE_MARKS.tornLog);
+      if (droppedFrom !== undefined && context.standalone) await this.noteDropped(handle, name, droppedFrom);
       context.trace({
         kind: "recovery-log-replayed",
         log: number,

@@ -1,4 +1,5 @@
 import { DatabaseClosedError, InvalidOptionError } from "./base/errors.ts";
+import { ReadPoints } from "./base/read-points.ts";
 
 /** The content of a database at one moment. Compactions keep the old values that it needs until it is released. */
 export class Snapshot {
@@ -29,6 +30,13 @@ export class Snapshot {
 export class SnapshotList {
   /** In the order in which they were taken, so by rising sequence number. */
   private readonly snapshots = new Map<Snapshot, number>();
+  private readonly onRelease: (sequence: number) => void;
+  /** How many snapshots have been released. */
+  released = 0;
+
+  constructor(onRelease: (sequence: number) => void) {
+    this.onRelease = onRelease;
+  }
 
   take(sequence: number): Snapshot {
     const snapshot = new Snapshot(sequence, this);
@@ -44,16 +52,17 @@ export class SnapshotList {
   }
 
   remove(snapshot: Snapshot): void {
+    const sequence = this.snapshots.get(snapshot) as number;
     this.snapshots.delete(snapshot);
+    this.released++;
+    this.onRelease(sequence);
   }
 
   get count(): number {
     return this.snapshots.size;
   }
 
-  /** The sequence number of the oldest snapshot. */
-  get oldest(): number | undefined {
-    for (const sequence of this.snapshots.values()) return sequence;
-    return undefined;
+  readPoints(lastSequence: number): ReadPoints {
+    return new ReadPoints(this.snapshots.values(), lastSequence);
   }
 }

@@ -194,6 +194,15 @@ export interface FileSystem {
   /** Gives the file at `existing` a second name. @throws FileSystemError EEXIST, ENOENT, EPERM (for a directory) */
   link(existing: string, created: string): Promise<void>;
 
+  /**
+   * Copies a file to a new one and syncs that. Where the file system can, the two share their blocks until one is
+   * written. Only real disks have it.
+   */
+  clone?(existing: string, created: string): Promise<void>;
+
+  /** Resolves the symbolic links in a path that exists. Only real disks have it. */
+  realPath?(path: string): Promise<string>;
+
   /** Removes a name. On a local disk, open handles continue to work. */
   unlink(path: string): Promise<void>;
 

@@ -3,10 +3,12 @@ import {
   CheckpointTargetError,
   DatabaseError,
   DatabaseExistenceError,
+  DatabaseFailedError,
   type LostRange,
   salvageDatabase,
   type SalvageReport,
 } from "../../engine/index.ts";
+import { OutputError } from "../../files/output-file.ts";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { onDisk } from "../../library/engine/on-disk.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
@@ -16,6 +18,9 @@ import { ExitCode } from "../shell/exit-code.ts";
 
 /** The version of the output of --json, which docs/json.md describes. */
 const SCHEMA = "faultline-salvage/1";
+
+/** A salvage only reads the old database, so these errors concern the new one. */
+const UNWRITABLE = ["ENOSPC", "EROFS"];
 
 export const salvage = defineCommand({
   name: "salvage",
@@ -42,6 +47,8 @@ function explain(error: unknown, from: string, to: string): unknown {
   if (error instanceof DatabaseExistenceError) return new UsageError(text("error-salvage-source", { from }));
   if (error instanceof CheckpointTargetError) return new UsageError(text("error-salvage-target", { from, to }));
   if (!(error instanceof DatabaseError) && !isFileSystemError(error)) return error;
+  const cause = error instanceof DatabaseFailedError ? error.cause : error;
+  if (isFileSystemError(cause) && UNWRITABLE.includes(cause.code)) return new OutputError(to, cause);
   return new UsageError(text("error-salvage-failed", { from, to, reason: error.message }));
 }
 

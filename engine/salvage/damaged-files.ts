@@ -3,6 +3,7 @@ import { isFileSystemError } from "../../host/file-system-error.ts";
 import type { EngineContext } from "../base/context.ts";
 import { CorruptionError } from "../base/errors.ts";
 import { readFully } from "../base/file-io.ts";
+import type { Pending } from "../base/maybe-promise.ts";
 
 /**
  * A range of keys that a salvage could not restore with certainty. A key in it may be missing, have an older value, or
@@ -11,11 +12,14 @@ import { readFully } from "../base/file-io.ts";
 export interface LostRange {
   /** The name of the file that held the lost data. */
   readonly file: string;
-  /** A foreign file belongs to another database. */
-  readonly cause: "missing" | "damaged" | "foreign";
+  /** A foreign file belongs to another database. An unclosed log may lack its end, because nothing says where that was. */
+  readonly cause: "missing" | "damaged" | "foreign" | "unclosed";
   readonly gte?: Uint8Array;
   readonly lte?: Uint8Array;
 }
+
+/** Counts the bytes that a salvage has worked through. It lets the event loop run from time to time, and throws to stop the salvage. */
+export type Pace = (bytes: number) => Pending;
 
 const SECTOR_BYTES = 4_096;
 

@@ -1,6 +1,6 @@
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { CorruptionError } from "../base/errors.ts";
-import { CURRENT_NAME, logNumbers, manifestName, parseFileName } from "../base/file-names.ts";
+import { CURRENT_NAME, logName, logNumbers, manifestName, parseFileName } from "../base/file-names.ts";
 import { compareInternalKeys, EntryType, MAX_SEQUENCE } from "../base/internal-key.ts";
 import type { Pending } from "../base/maybe-promise.ts";
 import { LogReader } from "../log/log-reader.ts";
@@ -15,7 +15,7 @@ import { TableFile } from "../table/table-file.ts";
 import { CurrentFile } from "../version/current-file.ts";
 import { ManifestReader } from "../version/manifest-reader.ts";
 import { EMPTY_STATE, type VersionState } from "../version/version-state.ts";
-import { ignoreDamage, type LostRange, readDamagedFile, readerOf } from "./damaged-files.ts";
+import { ignoreDamage, type LostRange, type Pace, readDamagedFile, readerOf } from "./damaged-files.ts";
 import { salvageLogs } from "./salvage-logs.ts";
 import { type SalvagedTable, salvageTable } from "./salvage-table.ts";
 
@@ -26,16 +26,16 @@ import { type SalvagedTable, salvageTable } from "./salvage-table.ts";
 export class Remains {
   readonly lost: LostRange[] = [];
   private readonly context: DatabaseContext;
-  private readonly checkAborted: () => void;
+  private readonly pace: Pace;
   /** The intact part of each table, which is read again when the merge reaches its first key. */
   private readonly tables: TableFile[] = [];
   private readonly recorded = new Map<number, TableFile>();
   private readonly tombstones: (readonly RangeTombstone[])[] = [];
   private logs = new Memtable();
 
-  constructor(context: DatabaseContext, checkAborted: () => void) {
+  constructor(context: DatabaseContext, pace: Pace) {
     this.context = context;
-    this.checkAborted = checkAborted;
+    this.pace = pace;
   }
 
   /** Reads all files once, and notes what is lost. */
@@ -45,7 +45,7 @@ export class Remains {
     const isWhole = lost.length === 0;
     // With a whole manifest, somebody else's `20241226.log` must not count as a damaged log.
     const own = isWhole ? await listLogs(context, state).catch(ignoreDamage) : undefined;
-    const logs = await salvageLogs(context, state, [...(own ?? names), ...names.filter(isNextLog)]);
+    const logs = await salvageLogs(context, state, [...(own ?? names), ...names.filter(isNextLog)], this.pace);
     this.logs = logs.content;
     this.tombstones.push(logs.content.tombstones);
     lost.push(...logs.lost);
@@ -59,9 +59,13 @@ export class Remains {
     const isMissing = lost.some(({ cause }) => cause === "missing");
     const endsWithClose = state.closedLogs !== undefined && logNumbers(names, state.nextFileNumber).length === 0;
     const mayBeOutdated = isMissing && others.length > 0 && !endsWithClose;
-    if (isWhole && !mayBeOutdated) return;
-    if (isWhole) lost.push({ file, cause: "damaged" });
-    for (const number of others) await this.addTable(number);
+    if (isWhole && mayBeOutdated) lost.push({ file, cause: "damaged" });
+    if (!isWhole || mayBeOutdated) for (const number of others) await this.addTable(number);
+    if (state.closedLogs === undefined && lost.every(({ gte }) => gte !== undefined))
+      lost.push({
+        file: logName(logNumbers(own ?? names, state.logNumber).at(-1) ?? state.logNumber),
+        cause: "unclosed",
+      });
   }
 
   /** Passes on each key that is not deleted with its newest value, in order. The value is valid during the call. */
@@ -71,6 +75,8 @@ export class Remains {
     let key: Uint8Array | undefined;
     for (await merged.first(); merged.valid; await merged.next()) {
       const { entry } = merged;
+      const pending = this.pace(entry.keyEnd - entry.keyStart + entry.valueEnd - entry.valueStart);
+      if (pending !== undefined) await pending;
       if (key !== undefined && entry.compareUserKey(key) === 0) continue;
       key = entry.copyKey();
       if (entry.type !== EntryType.VALUE || tombstones.cover(key, 0, key.length, MAX_SEQUENCE) > entry.sequence)
@@ -116,8 +122,7 @@ export class Remains {
   }
 
   private readTable(number: number): Promise<SalvagedTable> {
-    this.checkAborted();
-    return salvageTable(this.context, number, this.recorded.get(number));
+    return salvageTable(this.context, number, this.recorded.get(number), this.pace);
   }
 
   /** Divides the tables into few runs that are in order and do not overlap. Only one table of each is in memory. */

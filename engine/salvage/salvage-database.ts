@@ -1,3 +1,4 @@
+import type { FileSystem } from "../../host/file-system.ts";
 import { isFileSystemError } from "../../host/file-system-error.ts";
 import { CheckpointTargetError, DatabaseExistenceError } from "../base/errors.ts";
 import { exists, removeDirectory } from "../base/file-io.ts";
@@ -19,6 +20,8 @@ export interface SalvageReport {
 }
 
 const BATCH_BYTES = 1 << 19;
+/** About the nanoseconds that one byte takes. */
+const BYTE_COST = 5;
 
 /**
  * Writes a new database with all that is intact in a damaged one, which no writer may have open. It changes nothing in
@@ -42,13 +45,19 @@ export async function salvageDatabase(
   }
   await refuseForeignDirectory(source).catch(ignoreDamage);
   await checkTarget(source, target);
-  const remains = new Remains(source, () => signal?.throwIfAborted());
+  const remains = new Remains(source, (bytes) => {
+    signal?.throwIfAborted();
+    source.cpu.charge(bytes * BYTE_COST);
+    return source.cpu.pay();
+  });
   await remains.survey(names);
 
   const { fs, directory } = target;
   const unfinished = await makeUnfinished(target);
   try {
-    const database = await openDatabase({ ...to, directory: unfinished, options: { ...to.options, sync: false } });
+    // Nobody deletes keys in an unfinished database, so a reserve would only make the disk fill up sooner.
+    const options = { ...to.options, sync: false, reserveSpace: false };
+    const database = await openDatabase({ ...to, directory: unfinished, options });
     let keys: number;
     try {
       keys = await copy(remains, database);
@@ -66,9 +75,13 @@ export async function salvageDatabase(
 }
 
 async function checkTarget(source: DatabaseContext, { fs, directory }: DatabaseContext): Promise<void> {
-  if (directory.startsWith(joinPath(source.directory, "")) || (await exists(fs, directory))) {
-    throw new CheckpointTargetError(directory);
-  }
+  const [old, parent] = [await placeOf(source.fs, source.directory), await placeOf(fs, parentPath(directory))];
+  if (parent.startsWith(old) || (await exists(fs, directory))) throw new CheckpointTargetError(directory);
+}
+
+/** Returns a directory's path without symbolic links, and with a slash at its end. */
+async function placeOf(fs: FileSystem, directory: string): Promise<string> {
+  return joinPath((await fs.realPath?.(directory)) ?? directory, "");
 }
 
 /** Creates a directory beside the target that no other salvage uses. */

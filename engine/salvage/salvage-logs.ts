@@ -1,18 +1,19 @@
 import type { EngineContext } from "../base/context.ts";
 import { logName, parseFileName } from "../base/file-names.ts";
-import { fragmentLogNumber, fragmentType, FragmentType, LOG_HEADER_BYTES } from "../log/log-format.ts";
+import { fragmentLogNumber, fragmentType, FragmentType, LOG_BLOCK_BYTES, LOG_HEADER_BYTES } from "../log/log-format.ts";
 import { LogReader } from "../log/log-reader.ts";
 import { Memtable } from "../memtable.ts";
 import { expectedLog } from "../needed-logs.ts";
 import type { VersionState } from "../version/version-state.ts";
 import { batchCount, batchSequence } from "../write-batch.ts";
-import { ignoreDamage, type LostRange, readDamagedFile, readerOf } from "./damaged-files.ts";
+import { ignoreDamage, type LostRange, type Pace, readDamagedFile, readerOf } from "./damaged-files.ts";
 
 /** Collects the intact records of the logs that a state needs. A lost record can have changed any key. */
 export async function salvageLogs(
   context: EngineContext,
   state: VersionState,
   names: readonly string[],
+  pace: Pace,
 ): Promise<{ content: Memtable; lost: LostRange[] }> {
   const content = new Memtable();
   const lost: LostRange[] = [];
@@ -39,6 +40,7 @@ export async function salvageLogs(
     }
     let isWhole = true;
     for await (const record of intactRecords(open, bytes, size)) {
+      await pace(record?.length ?? LOG_BLOCK_BYTES);
       if (record === undefined || (next !== undefined && batchSequence(record) !== next)) isWhole = false;
       if (record === undefined) continue;
       next = batchSequence(record) + batchCount(record);

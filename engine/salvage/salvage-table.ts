@@ -7,7 +7,7 @@ import type { Block } from "../table/block.ts";
 import { BlockCursor } from "../table/block-cursor.ts";
 import type { TableFile } from "../table/table-file.ts";
 import { decodeFooter, type Footer, FOOTER_BYTES } from "../table/table-format.ts";
-import { ignoreDamage, type LostRange, readDamagedFile } from "./damaged-files.ts";
+import { ignoreDamage, type LostRange, type Pace, readDamagedFile } from "./damaged-files.ts";
 import { IntactBlocks } from "./intact-blocks.ts";
 
 /** What is left of a table. */
@@ -21,7 +21,8 @@ export interface SalvagedTable {
 export async function salvageTable(
   context: EngineContext,
   number: number,
-  recorded?: TableFile,
+  recorded: TableFile | undefined,
+  pace: Pace,
 ): Promise<SalvagedTable> {
   const file = tableName(number);
   const range = (cause: LostRange["cause"], { after, before }: Gap = {}): LostRange[] =>
@@ -31,11 +32,12 @@ export async function salvageTable(
   const bytes = await readDamagedFile(context, file);
   if (bytes === undefined) return { content: new Memtable(), lost: range("missing") };
   const footer = readFooter(bytes, file);
-  const blocks = new IntactBlocks(bytes, file, number);
+  const blocks = new IntactBlocks(bytes, file, number, recorded);
   const listed = footer && blocks.list(footer);
-  const { content, gaps, fits } = collect(
-    listed ?? blocks.search((recorded?.size ?? bytes.length) - FOOTER_BYTES),
+  const { content, gaps, fits } = await collect(
+    listed ?? blocks.search((recorded?.size ?? bytes.length) - FOOTER_BYTES, pace),
     recorded,
+    pace,
   );
   if (recorded === undefined) return { content, lost: [] };
 
@@ -56,10 +58,11 @@ interface Gap {
 }
 
 /** Collects the entries of a table's blocks, and finds out whether they can be those of the recorded table. */
-function collect(
-  blocks: readonly (Block | undefined)[],
+async function collect(
+  blocks: Iterable<Block | undefined> | AsyncIterable<Block | undefined>,
   recorded: TableFile | undefined,
-): { content: Memtable; gaps: Gap[]; fits: boolean } {
+  pace: Pace,
+): Promise<{ content: Memtable; gaps: Gap[]; fits: boolean }> {
   const content = new Memtable();
   const gaps: Gap[] = [];
   const entry = new Entry(NO_BYTES);
@@ -67,13 +70,14 @@ function collect(
   let last: InternalKey | undefined;
   let open: Gap | undefined;
   let fits = true;
-  for (const block of blocks) {
+  for await (const block of blocks) {
     if (block === undefined) {
       // After the table's last entry, a gap has only its filter and index.
       const isEnd = last && recorded && compareInternalKeys(last, recorded.largest) === 0;
       if (open === undefined && isEnd !== true) gaps.push((open = { after: last?.userKey }));
       continue;
     }
+    await pace(block.bytes.length);
     cursor.open(block);
     for (cursor.first(); cursor.valid; cursor.next()) {
       const { sequence, type } = entry;

@@ -1,4 +1,5 @@
 import { compareBytes, compareRanges } from "../base/bytes.ts";
+import type { ReadPoints } from "../base/read-points.ts";
 
 /** A range delete. It hides every entry with a key in [from, to) and a lower sequence number. */
 export interface RangeTombstone {
@@ -78,15 +79,17 @@ export class RangeTombstones {
   }
 
   /**
-   * Leaves out what no reader needs. Every reader sees the range deletes up to `oldestVisible`, and of these, the
-   * newest hides everything that the older ones hide.
+   * Leaves out what no reader needs. Every reader sees the range deletes up to the oldest read point, and of these,
+   * the newest hides everything that the older ones hide.
    *
    * @param mayHide whether there may be an entry in [from, to) that such a range delete has to hide
    */
-  needed(oldestVisible: number, mayHide: (from: Uint8Array, to: Uint8Array) => boolean): RangeTombstones {
-    const kept = this.ranges.filter(({ sequence }) => sequence > oldestVisible);
+  needed(readPoints: ReadPoints, mayHide: (from: Uint8Array, to: Uint8Array) => boolean): RangeTombstones {
+    const { oldest } = readPoints;
+    const later = this.ranges.filter(({ sequence }) => sequence > oldest);
+    const kept = withoutRedundant(later, readPoints);
     for (let fragment = 0; fragment < this.fragmentCount; fragment++) {
-      const sequence = this.newest(fragment, oldestVisible)?.sequence ?? 0;
+      const sequence = this.newest(fragment, oldest)?.sequence ?? 0;
       const [from, to] = this.boundaries.slice(fragment, fragment + 2) as [Uint8Array, Uint8Array];
       if (sequence > 0 && mayHide(from, to)) kept.push({ from, to, sequence });
     }
@@ -165,14 +168,16 @@ function joined(tombstones: readonly RangeTombstone[]): RangeTombstone[] {
 }
 
 /**
- * Sorts range deletes, and leaves out those within a newer one that every reader sees. A queue makes thousands of them,
+ * Sorts range deletes, and leaves out those within a newer one that the same readers see. A queue makes thousands of them,
  * and whoever opened their table would block the event loop while arranging them.
  */
-export function withoutRedundant(tombstones: readonly RangeTombstone[], oldestVisible: number): RangeTombstone[] {
-  let outer: RangeTombstone | undefined;
+export function withoutRedundant(tombstones: readonly RangeTombstone[], readPoints: ReadPoints): RangeTombstone[] {
+  const outers = new Map<number, RangeTombstone>();
   return inOrder(tombstones).filter((range) => {
+    const point = readPoints.firstSeeing(range.sequence);
+    const outer = outers.get(point);
     if (outer !== undefined && outer.sequence > range.sequence && compareBytes(range.to, outer.to) <= 0) return false;
-    if (range.sequence <= oldestVisible) outer = range;
+    outers.set(point, range);
     return true;
   });
 }

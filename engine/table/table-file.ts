@@ -85,3 +85,16 @@ export function totalSize(files: readonly { readonly size: number }[]): number {
   for (const file of files) total += file.size;
   return total;
 }
+
+/** Finds the table of a sorted, disjoint level whose range contains `key`. */
+export function findTable(files: readonly TableFile[], key: Uint8Array): TableFile | undefined {
+  let low = 0;
+  let high = files.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((files[middle] as TableFile).endsBefore(key)) low = middle + 1;
+    else high = middle;
+  }
+  const file = files[low];
+  return file !== undefined && compareBytes(file.smallest.userKey, key) <= 0 ? file : undefined;
+}

@@ -37,7 +37,8 @@ export class Table {
   private readonly slots: BlockSlots = [];
   private index_: TableIndex | undefined;
   private filter: Uint8Array = NO_BYTES;
-  private rangeDeletions_: RangeTombstones = RangeTombstones.NONE;
+  /** Their block, until somebody needs them. Arranging thousands of them takes long. */
+  private rangeDeletions_: RangeTombstones | Block = RangeTombstones.NONE;
   private footer: Footer | undefined;
   private tableNumber = 0;
   /** Shared by all gets, which is safe because each search runs without awaiting. */
@@ -80,7 +81,7 @@ export class Table {
     this.index_ = new TableIndex(new Block(await read(footer.index), name, footer.index.offset));
     if (footer.rangeDeletions.size > 0) {
       const bytes = await read(footer.rangeDeletions);
-      this.rangeDeletions_ = readRangeDeletions(new Block(bytes, name, footer.rangeDeletions.offset));
+      this.rangeDeletions_ = new Block(bytes, name, footer.rangeDeletions.offset);
     }
     if (footer.filter.size > 0) this.filter = await read(footer.filter);
     if (this.file.checksum === undefined) return;
@@ -94,6 +95,7 @@ export class Table {
   }
 
   get rangeDeletions(): RangeTombstones {
+    if (this.rangeDeletions_ instanceof Block) this.rangeDeletions_ = readRangeDeletions(this.rangeDeletions_);
     return this.rangeDeletions_;
   }
 
@@ -109,7 +111,8 @@ export class Table {
 
   /** Looks `key` up as of `sequence`. The value is a copy. @param hash the key's {@link bloomHash} */
   get(key: Uint8Array, sequence: number, hash = bloomHash(key, 0, key.length)): MaybePromise<LookupResult> {
-    const cover = this.rangeDeletions_.empty ? 0 : this.rangeDeletions_.cover(key, 0, key.length, sequence);
+    const { rangeDeletions } = this;
+    const cover = rangeDeletions.empty ? 0 : rangeDeletions.cover(key, 0, key.length, sequence);
     const nothing = cover > 0 ? null : undefined;
     if (!bloomMayContain(this.filter, key, hash)) {
       this.context.counters.filterDenials++;

@@ -57,6 +57,14 @@ export class CompactionPicker {
     return this.deepened(picked, version.deepestLevel(from, to));
   }
 
+  /** Picks the rewrite of a table on its own level; undefined if it has been replaced. */
+  pickRewrite(version: Version, file: TableFile): Compaction | undefined {
+    const level = version.levels.findIndex((files) => files.includes(file));
+    if (level < 1) return undefined;
+    const alone = { upper: [file], lower: [], grandparents: [], pointer: file.largest };
+    return { reason: "manual", level, outputLevel: level, version, ...alone, outputBytes: Infinity };
+  }
+
   /**
    * Lists the ways to take the next step of a compaction for which the disk has no room; none when its tables have moved
    * down. Each needs less room than the one before, and the reserve has room for the last.

@@ -4,11 +4,11 @@ import type { Version } from "./version.ts";
 import type { InternalKey } from "../base/internal-key.ts";
 
 /** Why a compaction runs. */
-export type CompactionReason = "level0" | "size" | "manual";
+export type CompactionReason = "level0" | "size" | "manual" | "garbage";
 
 /**
  * A compaction that was picked. New tables on the next level replace tables of one level and those of the next that
- * overlap them. A split only replaces one table by two on the same level.
+ * overlap them. A rewrite replaces one table on its own level, and a split replaces it by two.
  */
 export interface Compaction {
   readonly reason: CompactionReason;

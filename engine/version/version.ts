@@ -1,4 +1,3 @@
-import { compareBytes } from "../base/bytes.ts";
 import type { EngineContext } from "../base/context.ts";
 import { reasonOf } from "../base/context.ts";
 import { TableMissingError } from "../base/errors.ts";
@@ -11,7 +10,8 @@ import { type RangeTombstone, RangeTombstones } from "../table/range-tombstones.
 import type { Table } from "../table/table.ts";
 import type { TableCache } from "../table/table-cache.ts";
 import { SequentialTableIterator, TableIterator } from "../table/table-iterator.ts";
-import type { TableFile } from "../table/table-file.ts";
+import { findTable, type TableFile, totalSize } from "../table/table-file.ts";
+import { StoredRangeDeletions } from "./stored-range-deletions.ts";
 
 /**
  * The tables of a database at one moment, by level. Level 0 holds flushed memtables, the newest first, which may
@@ -28,7 +28,8 @@ export class Version {
   private readonly tables: TableCache;
   private readonly onUnused: (version: Version) => void;
   private references = 0;
-  private tombstones: RangeTombstones | undefined;
+  private stored: StoredRangeDeletions | undefined;
+  private size_: number | undefined;
 
   constructor(
     context: EngineContext,
@@ -59,6 +60,11 @@ export class Version {
     return this.levels.flat();
   }
 
+  /** The bytes of all tables. */
+  get size(): number {
+    return (this.size_ ??= totalSize(this.files()));
+  }
+
   level(level: number): readonly TableFile[] {
     return this.levels[level] ?? [];
   }
@@ -86,19 +92,12 @@ export class Version {
     return Math.max(0, level);
   }
 
-  /**
-   * The range deletes of all tables. Hold a reference while waiting for a promise.
-   *
-   * @throws TableMissingError, CorruptionError, FileSystemError
-   */
-  rangeDeletions(): MaybePromise<RangeTombstones> {
-    if (this.tombstones !== undefined) return this.tombstones;
-    const files = this.files().filter((file) => file.rangeDeletions > 0);
-    if (files.length === 0) return (this.tombstones = RangeTombstones.NONE);
-    return this.rangeDeletionsOf(files).then((tombstones) => (this.tombstones = tombstones));
+  /** Hold a reference while using them. */
+  get rangeDeletions(): StoredRangeDeletions {
+    return (this.stored ??= new StoredRangeDeletions(this.runs(), (file) => this.openTable(file)));
   }
 
-  /** The range deletes of some of the tables. */
+  /** Arranges the range deletes of some of the tables together. */
   async rangeDeletionsOf(files: readonly TableFile[]): Promise<RangeTombstones> {
     const all: RangeTombstone[] = [];
     for (const file of files) {
@@ -228,17 +227,4 @@ export class Version {
       table.unpin();
     }
   }
-}
-
-/** Finds the table of a sorted, disjoint level whose range contains `key`. */
-function findTable(files: readonly TableFile[], key: Uint8Array): TableFile | undefined {
-  let low = 0;
-  let high = files.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if ((files[middle] as TableFile).endsBefore(key)) low = middle + 1;
-    else high = middle;
-  }
-  const file = files[low];
-  return file !== undefined && compareBytes(file.smallest.userKey, key) <= 0 ? file : undefined;
 }

@@ -2,12 +2,14 @@ import {
   close,
   closeSync,
   constants,
+  copyFile,
   fstatSync,
   fsync,
   link,
   mkdir,
   open,
   readdir,
+  realpath,
   realpathSync,
   rename,
   rmdir,
@@ -120,6 +122,22 @@ export class NodeFileSystem implements FileSystem {
     });
   }
 
+  clone(existing: string, created: string): Promise<void> {
+    return this.lifetime.during(async () => {
+      const [from, to] = [this.resolve("copyfile", existing, created), this.resolve("copyfile", created)];
+      const mode = constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE;
+      await call<void>("copyfile", existing, (done) => copyFile(from, to, mode, done), created);
+      await syncPath(to, created, constants.O_RDONLY);
+    });
+  }
+
+  realPath(path: string): Promise<string> {
+    return this.lifetime.during(() => {
+      const real = this.resolve("realpath", path);
+      return call("realpath", path, (done) => realpath.native(real, done));
+    });
+  }
+
   unlink(path: string): Promise<void> {
     return this.lifetime.during(() => {
       const real = this.resolve("unlink", path);
@@ -168,20 +186,22 @@ export class NodeFileSystem implements FileSystem {
 
   statfs(): Promise<FileSystemStat> {
     return this.lifetime.during(async () => {
-      const found = await call<StatsFs>("statfs", "/", (done) => statfs(this.root, done));
-      return { totalBytes: found.blocks * found.bsize, freeBytes: found.bavail * found.bsize };
+      const found = await call<StatsFs & { frsize?: number }>("statfs", "/", (done) => statfs(this.root, done));
+      // The counts are in fragments. Older versions of Node give only the block size, which is mostly the same.
+      const { blocks, bavail, bsize, frsize = bsize } = found;
+      return { totalBytes: blocks * frsize, freeBytes: bavail * frsize };
     });
   }
 
   syncDirectory(path: string): Promise<void> {
     return this.lifetime.during(async () => {
       const real = this.resolve("fsync", path);
-      const flags = constants.O_RDONLY | constants.O_DIRECTORY;
-      const fd = await call<number>("open", path, (done) => open(real, flags, done));
       try {
-        await call<void>("fsync", path, (done) => fsync(fd, done));
-      } finally {
-        await call<void>("close", path, (done) => close(fd, done));
+        await syncPath(real, path, constants.O_RDONLY | constants.O_DIRECTORY);
+      } catch (error) {
+        if (isFileSystemError(error, "EINVAL"))
+          error.message += ": this file system cannot sync directories, so files could vanish; use a local disk";
+        throw error;
       }
     });
   }
@@ -221,6 +241,16 @@ export class NodeFileSystem implements FileSystem {
       throw new FileSystemError("EINVAL", syscall, path, destination);
     }
     return /^\/+$/.test(path) ? this.root : this.root + path;
+  }
+}
+
+/** @param path the name for errors */
+async function syncPath(real: string, path: string, flags: number): Promise<void> {
+  const fd = await call<number>("open", path, (done) => open(real, flags, done));
+  try {
+    await call<void>("fsync", path, (done) => fsync(fd, done));
+  } finally {
+    await call<void>("close", path, (done) => close(fd, done));
   }
 }
 

@@ -1,5 +1,6 @@
 /** The public module "faultline/engine": the storage engine on real disks and on simulated ones. */
 export {
+  type CheckpointOptions,
   CheckpointTargetError,
   CorruptionError,
   type Database,
@@ -13,6 +14,7 @@ export {
   type DatabaseMetrics,
   type DatabaseSettings,
   STANDALONE_OPTIONS as DEFAULT_OPTIONS,
+  type DroppedEnd,
   type EngineOptions,
   InvalidOptionError,
   type IteratorOptions,

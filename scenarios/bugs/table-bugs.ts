@@ -54,7 +54,7 @@ export const tableBugs: readonly PlantedBug[] = [
     plant: planted({
       CompactionJob: class extends CompactionJob {
         protected override mayDropDeletion(sequence: number): boolean {
-          return sequence <= this.oldestVisible;
+          return sequence <= this.readPoints.oldest;
         }
       },
     }),

@@ -1,5 +1,5 @@
 // @module-tag slow
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -18,6 +18,7 @@ beforeAll(async () => {
   await database.flush();
   await database.put(bytes("c"), bytes("in the log"));
   await database.close();
+  symlinkSync(from, join(folder, "alias"));
 });
 afterAll(() => rmSync(folder, { recursive: true }));
 
@@ -44,6 +45,8 @@ test.each([
   [from, "error-salvage-usage"],
   [`${folder} ${folder}-new`, "error-salvage-source"],
   [`${from} ${from}/new`, "error-salvage-target"],
+  [`${from} ${folder}/alias/new`, "error-salvage-target"],
+  [`${folder}/alias ${from}/new`, "error-salvage-target"],
   [`${from} ${folder}/no/parent`, "error-salvage-failed"],
 ] as const)("salvage refuses unusable folders (%#)", async (words, id) => {
   const { code, err } = await answer(`salvage ${words}`);

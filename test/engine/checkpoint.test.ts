@@ -127,7 +127,7 @@ describe("checkpoint", () => {
     return database;
   };
 
-  it("links tables, and copies them if the file system has no links", async () => {
+  it("links tables on request, and copies them if the file system has no links", async () => {
     for (const links of [true, false]) {
       const disk = new MemoryDisk();
       disk.onCall = ({ operation, path }) => {
@@ -135,7 +135,7 @@ describe("checkpoint", () => {
       };
       const database = await begin(disk);
       const expected = await contentOf(database);
-      await database.checkpoint("/copy");
+      await database.checkpoint("/copy", { link: true });
       const table = database.version.files()[0]?.name as string;
       expect((await disk.mount().stat(`/copy/${table}`)).links).toBe(links ? 2 : 1);
       const copy = await openAt(machineOf(disk), "/copy");

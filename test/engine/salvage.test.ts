@@ -182,6 +182,35 @@ describe("a salvage", () => {
     expect(subject.disk.namesIn("/")).toEqual(["db"]);
   });
 
+  /** Returns a table without its index, whose one value is counters. Nearly each of them could begin a block. */
+  async function cutCounters(count: number): Promise<Subject> {
+    const subject = new Subject();
+    const database = await openDatabase(subject.at("/db"));
+    const counters = Uint32Array.from({ length: count }, () => random.below(50_000));
+    await database.put(bytes("counters"), new Uint8Array(counters.buffer));
+    await database.flush();
+    await database.close();
+    subject.disk.damage(subject.file(/sst/), (old) => old.slice(0, Math.floor(old.length * 0.9)));
+    return subject;
+  }
+
+  it("searches a cut table with an effort that is linear, and can be stopped at any time", async () => {
+    const effortFor = async (count: number): Promise<number> => {
+      const subject = await cutCounters(count);
+      const from = subject.at("/db");
+      let effort = 0;
+      const cpu = async (nanoseconds: number): Promise<void> => void (effort += nanoseconds);
+      await salvageDatabase({ ...from, host: Object.assign(from.host, { cpu }) }, subject.at("/new"));
+      return effort;
+    };
+    expect(await effortFor(100_000)).toBeLessThan(4 * (await effortFor(25_000)));
+
+    const [subject, stop] = [await cutCounters(25_000), new AbortController()];
+    const from = subject.at("/db");
+    const host = Object.assign(from.host, { cpu: async () => stop.abort(new Error("stopped")) });
+    await expect(salvageDatabase({ ...from, host }, subject.at("/new"), stop)).rejects.toThrow("stopped");
+  });
+
   const key = fc.nat(150);
   const write = fc.oneof(
     { weight: 12, arbitrary: fc.record({ put: key }) },

@@ -265,7 +265,7 @@ export class ReplicatedStore {
   async checkpoint(directory: string): Promise<StorePosition> {
     if (this.checkpoints++ === 0) this.history = [this.written];
     try {
-      const sequence = await this.database.checkpoint(directory);
+      const sequence = await this.database.checkpoint(directory, { link: true });
       // The engine returns the sequence number of the last write in the copy.
       const at = this.history.find((written) => written.sequence === sequence);
       if (at === undefined) throw new TypeError(`write ${sequence} of the checkpoint is none of the store's`);

@@ -152,7 +152,7 @@ async function adoptDatabase(context: NodeContext): Promise<void> {
   const database = await openDatabase({ host, fs, directory: DATABASE_DIRECTORY, options: config.engine });
   let lsn: number;
   try {
-    lsn = await database.checkpoint(DATA.store(FIRST_GENERATION));
+    lsn = await database.checkpoint(DATA.store(FIRST_GENERATION), { link: true });
   } finally {
     await database.close();
   }

@@ -222,7 +222,7 @@ export class StepRunner {
       case "checkpoint": {
         const directory = `/checkpoint-${++this.checkpoints}`;
         this.ledger.beginCheckpoint(directory);
-        await database.checkpoint(directory);
+        await database.checkpoint(directory, { link: this.workload.standalone !== true });
         this.ledger.acknowledgeCheckpoint(directory);
         return;
       }

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
 import { UNFINISHED } from "../../../engine/checkpoint.ts";
@@ -92,3 +92,16 @@ it.each(["/db", "/db/", "//db/.", "/x/../db", "db"])(
     }
   },
 );
+
+it("damage to a table spares its checkpoint, unless that was asked to link", { tags: ["slow"] }, async () => {
+  const folder = temporaryFolder();
+  const [path, copied, linked] = ["db", "copied", "linked"].map((name) => join(folder, name));
+  const database = await fill(await open(path), 100, "kept");
+  await database.flush();
+  await database.checkpoint(copied);
+  await database.checkpoint(linked, { link: true });
+  const table = fileOf(path, ".sst");
+  writeFileSync(table, readFileSync(table).fill(1, 20, 21));
+  expect(await valuesOf(await open(copied))).toEqual(values(100, "kept"));
+  await expect((await open(linked)).verify()).rejects.toMatchObject({ name: "CorruptionError" });
+});

@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { ReadPoints } from "../../../engine/base/read-points.ts";
 import { type RangeTombstone, RangeTombstoneList, RangeTombstones } from "../../../engine/table/range-tombstones.ts";
 import { bytes, text } from "../support/bytes.ts";
 
@@ -65,6 +66,6 @@ describe("range tombstones", () => {
     expect(all.cover(keyAt(100), 0, 6, 100)).toBe(0);
     expect(all.within()).toHaveLength(count);
     const last = { from: keyAt(0), to: keyAt(count), sequence: count };
-    expect(all.needed(count, () => true).within()).toEqual([last]);
+    expect(all.needed(new ReadPoints([], count), () => true).within()).toEqual([last]);
   });
 });
