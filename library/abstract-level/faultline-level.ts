@@ -7,6 +7,7 @@ import {
   type AbstractChainedBatch,
   type AbstractDatabaseOptions,
   type AbstractDelOptions,
+  type AbstractIterator,
   type AbstractIteratorOptions,
   type AbstractOpenOptions,
   type AbstractPutOptions,
@@ -15,8 +16,6 @@ import {
 import {
   compareBytes,
   type Database,
-  DatabaseExistenceError,
-  DatabaseLockedError,
   DEFAULT_OPTIONS,
   type EngineOptions,
   InvalidOptionError,
@@ -28,7 +27,8 @@ import {
 } from "../../engine/index.ts";
 import { onDisk, type DatabasePlace } from "../engine/on-disk.ts";
 import { copyKeptArguments } from "./copy-arguments.ts";
-import { type EncodedRange, engineRange, LevelIterator } from "./level-iterator.ts";
+import { throwWithLevelCode } from "./level-errors.ts";
+import { type EncodedRange, engineRange, LevelIterator, type ReadAhead } from "./level-iterator.ts";
 import { LevelSnapshot, readOptions } from "./level-snapshot.ts";
 
 /** The options of {@link FaultlineLevel}: all options of `abstract-level`, `sync` and `engine`. */
@@ -62,8 +62,8 @@ const ALSO_OF_CLASSIC_LEVEL = new Set(["createIfMissing", "errorIfExists", "comp
 export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8Array, K, V> {
   private readonly location: string | DatabasePlace;
   private opened: Database | undefined;
-  /** The calls of getMany() that close() must wait for. */
-  private readonly reading = new Set<Promise<unknown>>();
+  /** The calls of getMany() and compactRange() that close() must wait for. */
+  private readonly running = new Set<Promise<unknown>>();
   private readonly spare = new SpareBatches();
 
   /**
@@ -81,6 +81,8 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
         createIfMissing: true,
         errorIfExists: true,
         explicitSnapshots: true,
+        signals: { iterators: true },
+        additionalMethods: { compactRange: true },
       },
       options,
     );
@@ -97,6 +99,29 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   get database(): Database {
     if (this.opened === undefined) throw new Error("the level is not open: await open() first");
     return this.opened;
+  }
+
+  /** Frees the space of the deleted and overwritten values from `start` to `end`, both included. */
+  async compactRange<K2 = K>(start: K2, end: K2, options?: Pick<AbstractDelOptions<K2>, "keyEncoding">): Promise<void> {
+    if ((start as unknown) === undefined || (end as unknown) === undefined)
+      throw new TypeError("compactRange() needs the first and the last key");
+    // The declared type lacks `undefined`, which stands for the level's own encoding.
+    const encoding: { encode(key: unknown): Uint8Array } = this.keyEncoding(options?.keyEncoding as "view");
+    const [from, to] = [start, end].map((key) => new Uint8Array(encoding.encode(key)));
+    if (this.status === "opening") await this.open({ passive: true });
+    if (this.status !== "open")
+      throw Object.assign(new Error("the level is not open"), { code: "LEVEL_DATABASE_NOT_OPEN" });
+    const compacting = this.database.compactRange(from, to).finally(() => this.running.delete(compacting));
+    this.running.add(compacting);
+    await compacting.catch(throwWithLevelCode);
+  }
+
+  override iterator(): AbstractIterator<this, K, V>;
+  override iterator<K2 = K, V2 = V>(
+    options: AbstractIteratorOptions<K2, V2> & ReadAhead,
+  ): AbstractIterator<this, K2, V2>;
+  override iterator(options: AbstractIteratorOptions<K, V> = {}): AbstractIterator<this, K, V> {
+    return super.iterator(options);
   }
 
   // These methods only add the option `sync` to the types.
@@ -137,11 +162,8 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
     const place = typeof location === "string" ? onDisk(location) : location;
     refuseMisplaced(options);
     if (typeof location === "string" && createIfMissing) mkdirSync(dirname(location), { recursive: true });
-    try {
-      this.opened = await openDatabase({ ...place, options: { ...engine, createIfMissing, errorIfExists, sync } });
-    } catch (error) {
-      throw withLevelCode(error);
-    }
+    const settings = { ...place, options: { ...engine, createIfMissing, errorIfExists, sync } };
+    this.opened = await openDatabase(settings).catch(throwWithLevelCode);
   }
 
   async _close(): Promise<void> {
@@ -149,19 +171,19 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
     // If closing fails, everything was released nevertheless. abstract-level then expects another call, which must
     // succeed.
     this.opened = undefined;
-    await Promise.allSettled(this.reading);
-    await opened?.close();
+    await Promise.allSettled(this.running);
+    await opened?.close().catch(throwWithLevelCode);
   }
 
   _get(key: Uint8Array, options: EncodedReadOptions): Promise<Uint8Array | undefined> {
-    return this.database.get(key, readOptions(options));
+    return this.database.get(key, readOptions(options)).catch(throwWithLevelCode);
   }
 
   _getMany(keys: readonly Uint8Array[], options: EncodedReadOptions): Promise<(Uint8Array | undefined)[]> {
     const copies = keys.map((key) => new Uint8Array(key));
-    const reading = getMany(this.database, copies, readOptions(options)).finally(() => this.reading.delete(reading));
-    this.reading.add(reading);
-    return reading;
+    const reading = getMany(this.database, copies, readOptions(options)).finally(() => this.running.delete(reading));
+    this.running.add(reading);
+    return reading.catch(throwWithLevelCode);
   }
 
   async _has(key: Uint8Array, options: EncodedReadOptions): Promise<boolean> {
@@ -173,11 +195,11 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
   }
 
   _put(key: Uint8Array, value: Uint8Array, options: WriteOptions): Promise<void> {
-    return this.database.put(key, value, writeOptions(options));
+    return this.database.put(key, value, writeOptions(options)).catch(throwWithLevelCode);
   }
 
   _del(key: Uint8Array, options: WriteOptions): Promise<void> {
-    return this.database.delete(key, writeOptions(options));
+    return this.database.delete(key, writeOptions(options)).catch(throwWithLevelCode);
   }
 
   async _batch(operations: readonly EncodedOperation[], options: WriteOptions): Promise<void> {
@@ -186,11 +208,15 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
       if (operation.type === "put") batch.put(operation.key, operation.value);
       else batch.delete(operation.key);
     }
-    await this.database.write(batch, writeOptions(options));
+    await this.database.write(batch, writeOptions(options)).catch(throwWithLevelCode);
     this.spare.giveBack(batch);
   }
 
-  async _clear(options: EncodedRange & WriteOptions): Promise<void> {
+  _clear(options: EncodedRange & WriteOptions): Promise<void> {
+    return this.deleteAll(options).catch(throwWithLevelCode);
+  }
+
+  private async deleteAll(options: EncodedRange & WriteOptions): Promise<void> {
     const { database } = this;
     const { gt, gte, lt, lte } = options;
     const isWhole = options.limit === -1 && options.snapshot === undefined;
@@ -211,13 +237,13 @@ export class FaultlineLevel<K = string, V = string> extends AbstractLevel<Uint8A
         return;
       }
       for (let left = options.limit === -1 ? Infinity : options.limit; left > 0;) {
-        const entries = await iterator.take(Math.min(left, KEYS_PER_DELETION));
-        if (entries.length === 0) return;
-        left -= entries.length;
-        await this._batch(
-          entries.map(([key]) => ({ type: "del", key })),
-          options,
-        );
+        const deletions: EncodedOperation[] = [];
+        const count = Math.min(left, KEYS_PER_DELETION);
+        while (deletions.length < count && (await (options.reverse ? iterator.previous() : iterator.next())))
+          deletions.push({ type: "del", key: iterator.key });
+        if (deletions.length === 0) return;
+        left -= deletions.length;
+        await this._batch(deletions, options);
       }
     } finally {
       iterator.close();
@@ -291,13 +317,4 @@ function successor(key: Uint8Array): Uint8Array {
   const next = new Uint8Array(key.length + 1);
   next.set(key);
   return next;
-}
-
-/** Changes an error of open() into what programs for `classic-level` look for. */
-function withLevelCode(error: unknown): unknown {
-  if (error instanceof DatabaseLockedError) return Object.assign(error, { code: "LEVEL_LOCKED" });
-  if (error instanceof DatabaseExistenceError) {
-    return new Error(`the database ${error.exists ? "exists" : "does not exist"}: ${error.message}`, { cause: error });
-  }
-  return error;
 }

@@ -1,5 +1,6 @@
 import { AbstractIterator, type AbstractIteratorOptions, type AbstractSnapshot } from "abstract-level";
 import { compareBytes, type Database, type DatabaseIterator, type IteratorOptions } from "../../engine/index.ts";
+import { throwWithLevelCode } from "./level-errors.ts";
 import { readOptions } from "./level-snapshot.ts";
 
 /** The options that abstract-level passes on for a range of keys, after encoding its ends. */
@@ -28,6 +29,14 @@ export function engineRange(options: EncodedRange): IteratorOptions {
   };
 }
 
+/** The option that `classic-level` adds to those of an iterator. */
+export interface ReadAhead {
+  /** nextv() returns as soon as it has more bytes than this. Default: 16 KiB. */
+  readonly highWaterMarkBytes?: number;
+}
+
+const DEFAULT_HIGH_WATER_MARK = 16 * 1_024;
+
 type Entry = [key: Uint8Array | undefined, value: Uint8Array | undefined];
 
 /** An iterator of abstract-level over a database of the engine. */
@@ -36,10 +45,12 @@ export class LevelIterator<Level, K, V> extends AbstractIterator<Level, K, V> {
   private readonly range: IteratorOptions;
   private readonly keys: boolean;
   private readonly values: boolean;
+  private readonly highWaterMarkBytes: number;
+  private readonly signal: { readonly aborted: boolean } | undefined;
   /** The target of a seek. The move to it waits for the next read, because a seek must not wait for the disk. */
   private target: Uint8Array | undefined;
 
-  constructor(level: Level, database: Database, options: AbstractIteratorOptions<K, V> & EncodedRange) {
+  constructor(level: Level, database: Database, options: AbstractIteratorOptions<K, V> & EncodedRange & ReadAhead) {
     // These may throw, so they come before the base class tells the level to close this iterator.
     const range = engineRange(options);
     const inner = database.iterator(range);
@@ -47,20 +58,36 @@ export class LevelIterator<Level, K, V> extends AbstractIterator<Level, K, V> {
     this.range = range;
     this.keys = options.keys !== false;
     this.values = options.values !== false;
+    this.highWaterMarkBytes = options.highWaterMarkBytes ?? DEFAULT_HIGH_WATER_MARK;
+    this.signal = options.signal;
     this.inner = inner;
   }
 
   async _next(): Promise<Entry | undefined> {
-    return (await this.move()) ? this.entry() : undefined;
+    try {
+      const moved = await this.move();
+      this.assertNotAborted();
+      return moved ? this.entry() : undefined;
+    } catch (error) {
+      return throwWithLevelCode(error);
+    }
   }
 
   async _nextv(size: number): Promise<Entry[]> {
     const entries: Entry[] = [];
-    while (entries.length < size) {
-      const moved = this.move();
-      if (!(typeof moved === "boolean" ? moved : await moved)) break;
-      entries.push(this.entry());
+    try {
+      for (let bytes = 0; entries.length < size && bytes <= this.highWaterMarkBytes;) {
+        const moved = this.move();
+        // The first move is always awaited, so that the caller can abort the call.
+        if (!(typeof moved === "boolean" && entries.length > 0 ? moved : await moved)) break;
+        const entry = this.entry();
+        bytes += (entry[0]?.length ?? 0) + (entry[1]?.length ?? 0);
+        entries.push(entry);
+      }
+    } catch (error) {
+      throwWithLevelCode(error);
     }
+    this.assertNotAborted();
     return entries;
   }
 
@@ -70,6 +97,11 @@ export class LevelIterator<Level, K, V> extends AbstractIterator<Level, K, V> {
 
   async _close(): Promise<void> {
     this.inner.close();
+  }
+
+  private assertNotAborted(): void {
+    if (this.signal?.aborted !== true) return;
+    throw Object.assign(new Error("the iterator was aborted"), { name: "AbortError", code: "LEVEL_ABORTED" });
   }
 
   private entry(): Entry {

@@ -23,7 +23,10 @@ test("a level whose close() fails can be closed and opened again", async () => {
   const level = new FaultlineLevel({ ...place, fs });
   await level.put("ada", "1815");
   fails = true;
-  await expect(level.close()).rejects.toMatchObject({ code: "LEVEL_DATABASE_NOT_CLOSED" });
+  await expect(level.close()).rejects.toMatchObject({
+    code: "LEVEL_DATABASE_NOT_CLOSED",
+    cause: { code: "LEVEL_IO_ERROR", cause: { code: "EIO" } },
+  });
   fails = false;
   await level.close();
   await level.open();
@@ -36,4 +39,14 @@ test("a path that is missing or empty is refused, and does not mean the current 
     expect(() => new FaultlineLevel(path)).toThrow("a level needs a path");
     expect(() => onDisk(path)).toThrow(TypeError);
   }
+});
+
+test("nextv() stops at its limit in bytes, and all() still returns everything", async () => {
+  const level = new FaultlineLevel(new SimulatedMachine().onDisk("/photos"), { sync: false });
+  await level.batch(["a", "b", "c", "d"].map((key) => ({ type: "put", key, value: "v".repeat(10_000) })));
+  expect(await level.iterator().nextv(1_000)).toHaveLength(2);
+  expect(await level.iterator({ highWaterMarkBytes: 0 }).nextv(1_000)).toHaveLength(1);
+  expect(await level.keys().nextv(1_000)).toHaveLength(4);
+  expect(await level.values().all()).toHaveLength(4);
+  await level.close();
 });
