@@ -15,6 +15,8 @@ export type Figures = Record<string, number>;
 const READS = 100_000;
 const READS_PER_CALL = 100;
 const TIMER_MILLISECONDS = 5;
+/** The time in which an engine may begin compactions of its own accord. */
+const SETTLING_MILLISECONDS = 1_000;
 
 /**
  * Fills, reads and clears a new database with one program of abstract-level for both engines. It needs its own process.
@@ -43,8 +45,7 @@ export async function measureLarge(engine: string, peers: string, directory: str
     reserve = Math.max(reserve, statSync(join(directory, RESERVE_NAME), { throwIfNoEntry: false })?.size ?? 0);
   });
   // Compact first. Otherwise the time of the reads would include compactions, which reads can also trigger in LevelDB.
-  const compactable = (engine === BASELINE ? level : level.database) as Pick<typeof level.database, "compactRange">;
-  const compaction = await measure(1, () => compactable.compactRange(keyOf(0), keyOf(keys)));
+  const compaction = await measure(1, () => level.compactRange(keyOf(0), keyOf(keys)));
   await quiet();
   const space = diskUsage(directory);
 
@@ -62,6 +63,14 @@ export async function measureLarge(engine: string, peers: string, directory: str
   });
   await level.clear({ lt: keyOf(fifth) });
   const seeks = await measure(5, async () => check((await level.keys({ limit: 1 }).all())[0], keyOf(fifth)));
+  // Of the keys that are left, every fourth stays. Nobody asks for a compaction.
+  const deletion = await measure(Math.ceil(keys / BATCH), async (call) => {
+    const indexes = Array.from({ length: Math.min(BATCH, keys - call * BATCH) }, (_, i) => shuffled(call * BATCH + i));
+    const doomed = indexes.filter((index) => index >= fifth && index % 4 !== 0);
+    await level.batch(doomed.map((index) => ({ type: "del", key: keyOf(index) })));
+  });
+  const settling = await measure(1, () => sleep(SETTLING_MILLISECONDS).then(quiet));
+  const spaceAfterDeletions = diskUsage(directory);
   await level.close();
   return {
     "random fill, s": fill.latencies.reduce((sum, each) => sum + each) / 1e3,
@@ -76,6 +85,8 @@ export async function measureLarge(engine: string, peers: string, directory: str
     "longest block of the event loop in the fill, ms": fill.block,
     "longest block in reads, scans and seeks, ms": Math.max(reads.block, scan.block, seeks.block),
     "space after a compaction, with the reserve, MB": space / 1e6,
+    "space after deleting four fifths, with the reserve, MB": spaceAfterDeletions / 1e6,
+    "those deletions and their compactions, processor s": (deletion.microseconds + settling.microseconds) / 1e6,
     "largest reserve, MB": reserve / 1e6,
     "peak memory, MB": (process.resourceUsage().maxRSS * 1_024) / 1e6,
   };
