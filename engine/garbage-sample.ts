@@ -24,6 +24,8 @@ const STEPS = 1 << 20;
  * deletions would not tell: one deletion may hide a huge value, a whole range, or nothing.
  */
 export class GarbageSample {
+  /** The bytes of the values that have been looked at. */
+  valueBytes = 0;
   private readonly context: EngineContext;
   private readonly state: EngineState;
   private readonly version: Version;
@@ -69,13 +71,15 @@ export class GarbageSample {
     try {
       const entry = await readEntryAt(table, place);
       const [key, point] = [entry.copyKey(), this.readPoints.firstSeeing(entry.sequence)];
+      const length = entry.valueEnd - entry.valueStart;
+      this.valueBytes += length;
       if (entry.type === EntryType.DELETION) return Number(entry.sequence <= oldest);
       await iterator.seek(key, point);
       const newest = Math.max(iterator.entry.sequence, table.rangeDeletions.cover(key, 0, key.length, point));
       const newer = newest > entry.sequence ? null : await this.findAbove(file, key, point);
       if (newer === undefined || newer === null) return Number(newer === null);
       // The sizes of the levels bound the space of overwritten values, unless the new values are smaller.
-      return Math.max(0, 1 - (key.length + newer.length + 1) / (key.length + entry.valueEnd - entry.valueStart + 1));
+      return Math.max(0, 1 - (key.length + newer.length + 1) / (key.length + length + 1));
     } finally {
       iterator.close();
     }

@@ -14,8 +14,8 @@ const MAX_GARBAGE = 1 / 4;
 const [FIRST_SAMPLE, SECOND_SAMPLE] = [16, 64];
 /** A sample waits for such a pause of the writes, but no longer than the second duration. */
 const [MIN_PAUSE, MAX_WAIT] = [50 * MILLISECOND, 5 * SECOND];
-/** The pause is at least this many times as long as the last sample took, because large values make samples slow. */
-const PAUSE_PER_SAMPLE_TIME = 20;
+/** Large values make a sample costly. So the pause grows with the bytes that the last one has read, in nanoseconds for each. */
+const PAUSE_PER_BYTE = 100;
 
 /**
  * Starts the compactions that free the space of deleted keys and released snapshots. Deletions are so small that they
@@ -104,18 +104,18 @@ export class SpaceReclaimer {
   /** Returns tables with garbage, or none if a compaction would free too little. */
   private async findGarbage(): Promise<TableFile[]> {
     const { context, state } = this;
-    const [version, began] = [state.versions.current.acquire(), context.host.clock.monotonic()];
+    const version = state.versions.current.acquire();
     try {
       const sample = new GarbageSample(context, state, version);
       const first = await sample.take(FIRST_SAMPLE);
       const { share, tables } = first.share < MAX_GARBAGE / 3 ? first : await sample.take(SECOND_SAMPLE);
+      this.pause = Math.max(MIN_PAUSE, PAUSE_PER_BYTE * sample.valueBytes);
       this.isDue ||= sample.isOutdated;
       const isWorthIt = share >= MAX_GARBAGE && share * version.size >= context.options.tableBytes;
       return isWorthIt && !sample.isOutdated ? [...tables] : [];
     } finally {
       version.release();
       this.background.collectSoon();
-      this.pause = Math.max(MIN_PAUSE, PAUSE_PER_SAMPLE_TIME * (context.host.clock.monotonic() - began));
     }
   }
 
