@@ -47,6 +47,7 @@ interface Annotation {
   readonly level: "error" | "warning";
   readonly title: string;
   readonly message: string;
+  readonly commands?: readonly string[];
 }
 
 /** Prints problems as GitHub workflow commands, and writes all results to the job's summary page. */
@@ -110,8 +111,10 @@ export class GitHubReporter implements Reporter {
     ];
     const levels = (["error", "warning"] as const).map((level) => all.filter((each) => each.level === level));
     const shown = levels.flatMap((annotations) => annotations.slice(0, MAX_OF_A_LEVEL));
-    for (const { level, title, message } of shown) {
-      this.out.command(`::${level} title=${escapeProperty(title)}::${escapeData(withoutDownload(message))}`);
+    for (const { level, title, message, commands = [] } of shown) {
+      // GitHub cuts an annotation after 4,096 characters, so the commands come first.
+      const whole = withoutDownload([...commands, message].join("\n"));
+      this.out.command(`::${level} title=${escapeProperty(title)}::${escapeData(whole)}`);
     }
     const rest = levels.flatMap((annotations) => annotations.slice(MAX_OF_A_LEVEL));
     // Notices have a limit of their own, so GitHub shows this one beside the others.
@@ -178,10 +181,8 @@ function annotationsOf(
       return {
         level: "error",
         title: title + colon + out.say("replay-seed", { seed }),
-        // GitHub cuts an annotation after 4,096 characters, so the commands come first.
+        commands: [replayOf(report, entry, seed), ...againstLines(report, entry, seed, out)],
         message: [
-          replayOf(report, entry, seed),
-          ...againstLines(report, entry, seed, out),
           ...(story === undefined
             ? [what, ...(crash === undefined ? [] : [out.render(crash)])]
             : storyLines(story, out)),
@@ -283,7 +284,8 @@ function summary(
   ];
   if (rest.length > 0) {
     lines.push(out.say("github-more-than-shown", { count: rest.length }), "");
-    for (const { title, message } of rest) lines.push(`- ${escapeMarkdown(title)}: ${escapeMarkdown(message)}`);
+    for (const { title, message, commands = [] } of rest)
+      lines.push(`- ${escapeMarkdown(title)}: ${escapeMarkdown([message, ...commands].join("\n"))}`);
     lines.push("");
   }
   return `${lines.join("\n")}\n`;

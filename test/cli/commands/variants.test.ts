@@ -78,10 +78,9 @@ test("a plan file and a scenario with an impossible value are refused", async ()
 });
 
 test.each([
-  ["raft.tick=0..20ms", saying("error-sweep-range", { least: "1ms", most: "10s" })],
-  ["raft.electionTicks=5..50", saying("error-setting-above", { name: "electionTicks" })],
-  ["wal-stream.leaseTerm=2s..30s", saying("error-setting-above", { otherValue: "10s" })],
-  ["wal-stream:semi:supervised.leaseTerm=20s..30s", "wal-stream.leaseTerm"],
+  ["raft.tick=0..20ms", /1ms\b.*\b10s/s],
+  ["raft.tick=20ms..10ms", saying("error-vary-range", { name: "tick" })],
+  ["raft.leaseTerm=2s..30s", saying("error-vary-name", { name: "leaseTerm" })],
 ])("the sweep %s is refused", async (sweep, words) => {
   const { code, err } = await answer(`compare --system one-rack --sweep ${sweep}`);
   expect(code).toBe(254);

@@ -34,7 +34,7 @@ test("ten errors become annotations, and the job's summary lists the others", ()
   expect(lines).toHaveLength(11);
   expect(lines.at(-1)).toMatch(pattern`^::notice::${saying("github-more", { count: 6 })}`);
   expect(lines[0]).toMatch(
-    pattern`^::error title=✘ ${onSingle}%3A seed 1::100%25 wrong,%0Aseed: 1%0Anpx --no-install faultline replay compaction-race`,
+    pattern`^::error title=✘ ${onSingle}%3A seed 1::npx --no-install faultline replay compaction-race .*%0A100%25 wrong,%0Aseed: 1$`,
   );
   const summary = readFileSync(file, "utf8");
   expect(summary).toMatch(
@@ -107,7 +107,7 @@ test("the annotation of an explained seed tells its story", () => {
   const explained = [{ entry: report.entries[0], seed: 7, text: "", story }];
   new GitHubReporter(buffer, undefined).end(report, { explained });
   const [title, step, why] = [story.title, word(steps[0].fact), word(story.why)].map((message) => render(message));
-  expect(buffer.text).toContain(`::${title}%0A1. 0 ms ${step} ✘%0A${say("en", "story-why")}: ${why}`);
+  expect(buffer.text).toContain(`%0A${title}%0A1. 0 ms ${step} ✘%0A${say("en", "story-why")}: ${why}`);
 });
 
 /** Reports a hunt that has saved a lost write of seed 3, and whose scenario had these runs. */
