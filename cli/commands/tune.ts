@@ -32,7 +32,7 @@ export const tune = defineCommand({
   name: "tune",
   forms: [
     {
-      usage: "DESIGN --system FILE",
+      usage: "DESIGN --system",
       help: "help-tune",
       options: {
         design: DESIGN_ARGUMENT,
