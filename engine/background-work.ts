@@ -106,7 +106,7 @@ export class BackgroundWork {
    */
   *compactLevels(ranges: readonly KeyRange[], reason: RequestedCompaction["reason"]): Generator<Promise<void>> {
     const { context, state, picker } = this;
-    for (let level = 0; level < context.options.levelCount - 1; level++) {
+    for (let level = 0; level < Math.max(1, state.versions.current.levels.length - 1); level++) {
       for (const { from, to } of ranges) {
         // The deepest level is looked up each time, since other compactions may have moved tables down.
         if (level > 0 && level >= state.versions.current.deepestLevel(from, to)) continue;

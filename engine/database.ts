@@ -336,7 +336,8 @@ export class Database {
    * @throws DatabaseFailedError
    */
   async settled(): Promise<void> {
-    for (this.reclaimer.hurry(); !this.background.idle || !this.reclaimer.idle; this.reclaimer.hurry()) {
+    this.reclaimer.hurry();
+    while (!this.background.idle || !this.reclaimer.idle) {
       this.context.health.assertHealthy();
       this.assertRoom();
       await this.state.changed.wait();
