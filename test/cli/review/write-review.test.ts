@@ -79,7 +79,7 @@ describe("--markdown", { timeout: 120_000 }, () => {
     const { text, commands } = review("compare --system system.json5");
     expect(text).toMatch(saying("headline-plain", { design: "raft:read-index" }));
     expect(text).toMatch(/^\| 9 raft:read-index /m);
-    expect(text).toMatch(/^\| needs \| consistency linearizable, lost 0[^|]*\| writeP99 /m);
+    expect(text).toMatch(/^\| needs \| consistency linearizable, lost 0[^|]*\|[^|]* writeP99, /m);
     expect(shell(commands[0] ?? "").status).toBeLessThanOrEqual(ExitCode.VIOLATION);
   });
 
