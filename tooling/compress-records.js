@@ -14,8 +14,8 @@ export function compress(data) {
 }
 
 /**
- * Bundles the saved figures and the recorded runs in compressed form. Their names repeat so often that they shrink to a
- * quarter or less.
+ * Bundles the saved figures, cases and outcomes of claims, and the recorded runs, in compressed form. Their names repeat so
+ * often that they shrink to a quarter or less.
  *
  * @type {import("rolldown").Plugin}
  */
@@ -27,7 +27,7 @@ export const COMPRESS_RECORDS = {
     // Under its own name, the module would be parsed as JSON.
     async handler(source, importer) {
       const { id = "" } = (await this.resolve(source, importer)) ?? {};
-      return /[\\/](saved[\\/][\w-]+|recorded-\w+)\.json$/.test(id) ? id + SUFFIX : null;
+      return /[\\/]((saved|scenarios[\\/]cases)[\\/][\w-]+|recorded-\w+|claims[\\/]outcomes)\.json$/.test(id) ? id + SUFFIX : null;
     },
   },
   load: {
