@@ -27,7 +27,9 @@ export const COMPRESS_RECORDS = {
     // Under its own name, the module would be parsed as JSON.
     async handler(source, importer) {
       const { id = "" } = (await this.resolve(source, importer)) ?? {};
-      return /[\\/]((saved|scenarios[\\/]cases)[\\/][\w-]+|recorded-\w+|claims[\\/]outcomes)\.json$/.test(id) ? id + SUFFIX : null;
+      return /[\\/]((saved|scenarios[\\/]cases)[\\/][\w-]+|recorded-\w+|claims[\\/]outcomes)\.json$/.test(id)
+        ? id + SUFFIX
+        : null;
     },
   },
   load: {

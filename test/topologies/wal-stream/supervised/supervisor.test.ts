@@ -1,5 +1,6 @@
 // @module-tag slow
 import { describe, expect, test } from "vitest";
+import type { SupervisedNodeState } from "../../../../topologies/wal-stream/supervised/node.ts";
 import { defaultSupervisorParts, type SupervisorParts } from "../../../../topologies/wal-stream/supervised/parts.ts";
 import { supervised, walStreamSupervised } from "../../../../topologies/wal-stream/supervised/supervised.ts";
 import { NODE_SENTENCES, type Sentences } from "../support/sentences.ts";
@@ -61,6 +62,19 @@ test("a primary that is cut off steps down before a replica takes over, and foll
     heal
     read k: ok "a" at 5/1"
   `);
+});
+
+// Found by seed 36 of fault-chains.
+test("a new primary that is cut off at the end of its failover counts as renewing its lease", async () => {
+  const outcome = await run(async (story) => {
+    story.cut(["node-1"], ["node-2", "node-3"]);
+    await story.until(() => (story.state("node-2") as SupervisedNodeState).lease?.acts === true);
+    // The renewal that follows the failover takes less than a millisecond.
+    while (story.state("node-2")?.role !== "primary") await story.host.clock.sleep(100_000);
+    story.cut(["node-2"], ["node-3"]);
+    await story.sleep(25_000);
+  });
+  expect(outcome).toMatch(/node-2 stops being the primary/);
 });
 
 test("a primary whose disk does not answer gives the lease back, and a replica takes over", async () => {
