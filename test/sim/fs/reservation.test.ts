@@ -64,7 +64,8 @@ describe("a reservation of a shared disk", () => {
         }
         // Linux sends nothing for this on NFS, where names are durable already (nfs_fsync_dir).
         expect(await codeOf(fs.syncDirectory("/"))).toBe("ok");
-        expect(lock.held).toBe(false);
+        // Nobody tells the holder that the other host has its lock now.
+        expect(lock.held).toBe(true);
         const buffer = new Uint8Array(6);
         const other = await fs.open("/file", OpenFlag.READ | OpenFlag.DIRECT).catch(() => undefined);
         expect(other).toBeDefined();
