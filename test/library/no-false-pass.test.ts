@@ -192,6 +192,18 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), NO_KILL],
     [MILLISECONDS, command(`run ${early} ${ONE}`), BLIND],
   ],
+  tune: [
+    [
+      AS_INTENDED,
+      command(`tune ${broken} --system ${file("no-needs.json5", "{}")} --workers 1`),
+      pattern`exit code 1[^]*${saying("evidence-finding")}`,
+    ],
+    [
+      "a misspelt need",
+      command(`tune ${broken} --system ${file("misspelt-need.json5", "{ needs: { lots: 0 } }")}`),
+      suggesting("lost"),
+    ],
+  ],
   start: [
     [
       AS_INTENDED,
