@@ -21,6 +21,7 @@ export {
   TableMissingError,
   UnsupportedFormatError,
 } from "./base/errors.ts";
+export { isFileSystemError } from "../host/file-system-error.ts";
 export type { EngineEvent } from "./base/events.ts";
 export { joinPath, parentPath } from "./base/file-names.ts";
 export type { IteratorOptions } from "./iterator-bounds.ts";

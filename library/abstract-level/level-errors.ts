@@ -3,9 +3,9 @@ import {
   DatabaseExistenceError,
   DatabaseFailedError,
   DatabaseLockedError,
+  isFileSystemError,
   TableMissingError,
 } from "../../engine/index.ts";
-import { isFileSystemError } from "../../host/file-system-error.ts";
 
 /** Throws an error of the engine with the code that programs for `classic-level` look for. */
 export function throwWithLevelCode(error: unknown): never {

@@ -17,6 +17,7 @@ export {
   type DroppedEnd,
   type EngineOptions,
   InvalidOptionError,
+  isFileSystemError,
   type IteratorOptions,
   type KeyValue,
   LockLostError,
@@ -34,6 +35,6 @@ export {
   WriteBatch,
   type WriteOptions,
 } from "../../engine/index.ts";
-export { FileSystemError, isFileSystemError } from "../../host/file-system-error.ts";
+export { FileSystemError } from "../../host/file-system-error.ts";
 export { onDisk, type DatabasePlace } from "./on-disk.ts";
 export { SimulatedMachine, type SimulatedMachineOptions } from "./simulated-machine.ts";
