@@ -31,7 +31,7 @@ export class SyncedMark {
     this.context = context;
   }
 
-  /** Notes that a write in a log is durable. The write stays so if this fails, so errors of the disk are ignored. */
+  /** Notes that a write in a log is durable. The write stays so if this fails, so an error of the disk is only traced. */
   async write(session: number, sequence: number, log: number): Promise<void> {
     const { context, bytes } = this;
     putFixed64(bytes, 0, session);
@@ -46,6 +46,7 @@ export class SyncedMark {
       this.durableLog = log;
     } catch (error) {
       if (!isFileSystemError(error)) throw error;
+      context.trace({ kind: "file-update-failed", file: SYNCED_NAME, reason: error.message });
     }
   }
 

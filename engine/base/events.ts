@@ -69,6 +69,7 @@ export type EngineEvent =
     }
   | { readonly kind: "file-deleted"; readonly file: string }
   | { readonly kind: "file-delete-failed"; readonly file: string; readonly reason: string }
+  | { readonly kind: "file-update-failed"; readonly file: string; readonly reason: string }
   | { readonly kind: "close-failed"; readonly file: string; readonly reason: string }
   | { readonly kind: "write-stall"; readonly reason: string; readonly level0: number }
   | { readonly kind: "write-resumed"; readonly reason: string; readonly nanoseconds: number }
