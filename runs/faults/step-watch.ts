@@ -54,7 +54,8 @@ export class StepWatch {
     this.waiting = [];
   }
 
-  noteStep(step: Step, host: string): void {
+  /** @param peer the other host of a message */
+  noteStep(step: Step, host: string, peer?: string): void {
     const usage = this.history?.note(step, host);
     if (!this.awaitedSorts.has(sortOf(step))) return;
     const isCounted = this.waiting.some((fault) => waitsFor(fault, step, usage));
@@ -62,7 +63,7 @@ export class StepWatch {
     if (!isCounted) return;
     // Strike after the node's own step, but before anything else can happen to it.
     this.world.simulation.at(0, () => {
-      for (const { planned, only } of this.count(step, host, usage)) this.strike(planned, only);
+      for (const { planned, only } of this.count(step, host, usage, peer)) this.strike(planned, only);
     });
   }
 
@@ -75,7 +76,7 @@ export class StepWatch {
    * Counts a step for the faults that wait for it, and yields those that must strike now. The others for which it is
    * the last step strike after their delays.
    */
-  private *count(step: Step, host: string, usage: StepUsage | undefined): Generator<DueFault, void> {
+  private *count(step: Step, host: string, usage: StepUsage | undefined, peer = host): Generator<DueFault, void> {
     if (!this.awaitedSorts.has(sortOf(step))) return;
     const due = this.waiting.filter((fault) => {
       if (!waitsFor(fault, step, usage)) return false;
@@ -88,8 +89,8 @@ export class StepWatch {
     this.waiting = this.waiting.filter((fault) => !due.includes(fault));
     this.beginCounts(step);
     for (const { planned, trigger } of due) {
-      const { delay = 0, there = false } = trigger ?? {};
-      const only = there ? host : undefined;
+      const { delay = 0, there = false, atReceiver = false } = trigger ?? {};
+      const only = !there ? undefined : atReceiver ? peer : host;
       if (delay === 0) yield { planned, only };
       else this.world.simulation.at(delay, () => this.strike(planned, only));
     }

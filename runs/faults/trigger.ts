@@ -80,6 +80,8 @@ export interface Trigger {
   readonly by?: FaultSubject;
   /** Whether the fault is injected only into the host that took the step. Default false. */
   readonly there?: boolean;
+  /** With `there`, for a message that is sent: the fault is injected into its receiver instead. Default false. */
+  readonly atReceiver?: boolean;
 }
 
 /** Returns a name that a step has in common with every step that it can match. */
