@@ -1,5 +1,6 @@
 /** Turns the clues of a trail into the steps and the "Why" of a story. */
 import { recordsIn } from "../facts/events.ts";
+import { isTakeover } from "../facts/leaders.ts";
 import { isDown } from "../facts/outages.ts";
 import { factOf, isSameEvent, Weight, type Clue, type Trail } from "./clues.ts";
 import { evidenceOf, isSameFact, machinesIn, type Fact } from "./fact.ts";
@@ -56,7 +57,7 @@ export function compose(
       ...(isFurther && { added: clue.weight < Weight.ESSENTIAL ? "optional" : "essential" }),
     });
   };
-  for (const clue of rankClues(trail.clues)) {
+  for (const clue of rankClues(liftTakeover(trail))) {
     if (told.size >= (clue.weight < Weight.IMPORTANT ? Math.min(maxSteps, MAX_STEPS) : maxSteps)) break;
     addStep(clue);
   }
@@ -98,6 +99,18 @@ export function compose(
     facts: trail.facts,
     ...(unlisted > 0 && { unlisted }),
   };
+}
+
+/** Whatever else must give way, a reader needs the last takeover between a change and the answer that misses it. */
+function liftTakeover({ clues, missed, copies }: Trail): readonly Clue[] {
+  const isLeadTaken = ({ fact, record, act }: Clue): boolean =>
+    fact === undefined
+      ? isTakeover(record)
+      : fact.kind === "took-over" || (fact.kind === "role-taken" && act !== undefined);
+  const timeOf = ({ record, time = record.time }: Clue): number => time;
+  const between = clues.filter((clue) => isLeadTaken(clue) && timeOf(clue) >= (missed?.change.invoked ?? 0));
+  const last = (missed ?? copies) && between.toSorted((a, b) => timeOf(a) - timeOf(b)).at(-1);
+  return last === undefined ? clues : [{ ...last, weight: Weight.FIRST }, ...clues.filter((clue) => clue !== last)];
 }
 
 function sortIndexes(indexes: readonly number[]): number[] {

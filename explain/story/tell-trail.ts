@@ -25,6 +25,8 @@ import { cluesBehind, storeClues } from "./steps/follow-stores.ts";
 import { roleClues, operatorClues } from "./steps/follow-roles.ts";
 import { programClues } from "./steps/program-steps.ts";
 import { MAX_LIFELINE_STEPS, MAX_STEPS } from "./story.ts";
+import { findInterrupted, isAimed } from "./trails/broken-procedure.ts";
+import { findCutLog } from "./trails/unsynced-log.ts";
 import type { ToldRun } from "./told-run.ts";
 import { isStall } from "./trails/follow-stall.ts";
 
@@ -115,7 +117,24 @@ async function inquire(subject: Subject, found: Trail): Promise<Inquiry> {
   const why = isOpen && write !== undefined ? explainNoSync(run, write, at) : undefined;
   const ofFiles = why === undefined ? files : { clues: [], why: undefined, damage: why, facts: [] };
   const trail = ofFiles === undefined ? found : addFiles(subject, found, ofFiles, isMissed);
-  return { ...subject, trail, followed, at, write, isMissed, stores, files, faults };
+  return addOrigin({ ...subject, trail, followed, at, write, isMissed, stores, files, faults });
+}
+
+/** In a model, a broken promise may go back to what a needed fault has cut off: a log, or a procedure. */
+function addOrigin(inquiry: Inquiry): Inquiry {
+  const { run, finding, isBroken, trail, followed, faults } = inquiry;
+  if (run.isCompiled || !isBroken) return inquiry;
+  const { why, seen = reportedBy(finding), facts = [] } = trail;
+  // Unless further runs have tried the faults, only one that was aimed at a step is a suspect.
+  const suspects = faults.needed.filter(
+    (each) => faults.summary.complete || each.planned.fault.kind === "operator" || isAimed(each),
+  );
+  const origin =
+    (why === undefined ? findCutLog(run, faults.needed) : undefined) ?? findInterrupted(run, suspects, finding.time);
+  if (origin === undefined) return inquiry;
+  // A cause that the trail has found is nearer to the symptom, so it stays the first sentence.
+  const told = { why: why ?? origin.fact, facts: [why === undefined ? seen : origin.fact, ...facts] };
+  return { ...inquiry, trail: { ...trail, ...told }, followed: [...followed, ...origin.clues] };
 }
 
 /**

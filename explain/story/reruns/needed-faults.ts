@@ -20,7 +20,7 @@ import type { Machines } from "../../facts/machines.ts";
 import type { Fact } from "../fact.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
 
-type Struck = FaultReport & { readonly strike: StrikeReport };
+export type Struck = FaultReport & { readonly strike: StrikeReport };
 
 type RecursWith = (faults: readonly Struck[]) => ReturnType<ToldRun["recursWith"]>;
 

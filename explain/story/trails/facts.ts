@@ -33,7 +33,34 @@ export type State = Readonly<{ kind: "state"; host: string; isDown: boolean; rol
 type OlderSum = Readonly<Record<"host" | "other" | "key", string>> &
   Readonly<{ kind: "older-sum"; sum: number; otherSum: number; isRead: boolean; sender: string | undefined }>;
 
+type NamedMessage = Readonly<{ name: string; from: string; to: string }>;
+
+/** The parts of {@link Interrupted}. A procedure is named by its first message, and by the action that began it. */
+export type ProcedureFact =
+  | (NamedMessage & Readonly<{ kind: "procedure"; action: string | undefined }>)
+  | (NamedMessage & Readonly<{ kind: "procedure-step" }>)
+  | Readonly<{ kind: "procedure-event"; event: EventFact }>
+  | Readonly<{ kind: "later-action"; action: string; hosts: readonly string[] }>
+  | Readonly<{ kind: "later-takeover"; host: string; evidence: readonly number[] }>;
+
+/** A fault that the finding needs came at a step of a procedure. A fault of messages has no `hosts`. */
+export type Interrupted = Readonly<{
+  kind: "interrupted";
+  procedure: ProcedureFact;
+  step: ProcedureFact;
+  fault: string;
+  hosts: readonly string[];
+  isBegunAgain: boolean;
+  /** What has relied on the procedure since. */
+  later: readonly ProcedureFact[];
+  evidence: readonly number[];
+}>;
+
 export type StateFact =
+  | Interrupted
+  | ProcedureFact
+  /** A power loss has left a log with `kept` of the entries that it `had`. */
+  | Readonly<{ kind: "log-cut"; host: string; had: number; kept: number }>
   | FieldsChanged
   | State
   | Stored

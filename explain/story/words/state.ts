@@ -10,6 +10,13 @@ import type { FieldsChanged, State, StateFact, Stored } from "../trails/facts.ts
 import { join, phrase, type Part, type Wordings } from "./phrase.ts";
 
 export const STATE_WORDINGS: Wordings<StateFact> = {
+  interrupted: (fact) =>
+    join("sentences", [
+      phrase(fact.hosts.length === 0 ? "interrupted-in-network" : "interrupted", fact),
+      fact.isBegunAgain ? undefined : phrase("not-begun-again"),
+      ...fact.later,
+    ]),
+  procedure: (fact) => phrase(fact.action === undefined ? "procedure" : "procedure-of-action", fact),
   "older-sum": (fact) =>
     join("sentences", [
       phrase(fact.isRead ? "older-sum-read" : "older-sum", fact),
