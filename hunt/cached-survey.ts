@@ -21,11 +21,7 @@ export class CachedSurvey {
    *
    * @param coverage what the thread measures, if it does
    */
-  static find(
-    design: Topology,
-    part: "first" | "second" | "third",
-    coverage?: FunctionCoverage,
-  ): CachedSurvey | undefined {
+  static find(design: Topology, part: string, coverage?: FunctionCoverage): CachedSurvey | undefined {
     const runs = isSlowProgram(design) ? CachedRuns.find<SavedSurvey>(design, "survey", part) : undefined;
     return runs && new CachedSurvey(runs, coverage);
   }

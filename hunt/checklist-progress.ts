@@ -1,14 +1,20 @@
 /** Compares the runs of a hunt with its checklist. */
+import { mergeProcedures, type ProcedureCoverage } from "../report/hunt/broken-steps.ts";
 import type { ChecklistResult } from "../report/hunt/checklist-result.ts";
 import { timingOf } from "../runs/faults/timing.ts";
 import { gapsOf } from "../runs/results/gaps.ts";
 import { total } from "../runs/results/tested.ts";
+import { nameItem, type ProcedureItem } from "../scenarios/procedures/items.ts";
+import { nameProcedure, nameStep } from "../scenarios/procedures/procedure.ts";
+import { BROKEN_PROCEDURES } from "../scenarios/procedures/scenario.ts";
 import type { ItemResult } from "./hunt-state.ts";
 import type { PlannedChecklist } from "./schedule.ts";
 import type { Search, TriedPlan } from "./search.ts";
 
 export interface ChecklistProgress {
   readonly checklist?: ChecklistResult;
+  /** Present if the hunt of a model has come to its procedures. */
+  readonly procedures?: readonly ProcedureCoverage[];
   /** The number of runs with which this hunt has tried, or would have tried, an item of each basic kind. */
   readonly basicRuns?: number;
   /** For a hunt that has ended within its checklist: the real seconds of its search, and an estimate for the rest. */
@@ -21,6 +27,8 @@ export interface ChecklistProgress {
 function hasHeldAndBeenTested({ plan, run }: TriedPlan): boolean {
   const { verdict, data, faults, tested, idleFaults = [] } = run;
   const hasHeld = verdict === "holds" && data?.state !== "untested";
+  // The other faults of such a plan only set the scene, and the design may refuse an action after the break.
+  if (plan.scenario === BROKEN_PROCEDURES) return verdict === "holds" && !idleFaults.includes(0);
   // An action cannot succeed if the next fault is there to interrupt it.
   const isInterrupted = (place: number): boolean => {
     const next = plan.faults[place + 1];
@@ -58,4 +66,14 @@ export function measureChecklist(
   const sum = (some: readonly number[]): number => total(some, (work) => work);
   const left = (search.seconds * sum(works.slice(made))) / sum(works.slice(0, made));
   return { ...progress, checklistSeconds: { spent: search.seconds, left } };
+}
+
+export function measureProcedures(items: readonly ProcedureItem[], search: Search): ChecklistProgress {
+  const ofItems = items.map((item) => {
+    const result = search.items.get(nameItem(item))?.result;
+    const steps = [nameStep(item.step.step)];
+    const broken = result === "passed" || result === "failed" ? steps : [];
+    return { name: nameProcedure(item.procedure), steps, broken, items: 1, tried: result === undefined ? 0 : 1 };
+  });
+  return items.length === 0 ? {} : { procedures: mergeProcedures(ofItems) };
 }

@@ -1,4 +1,6 @@
 import type { MessageId } from "../messages/english.ts";
+import { describeBrokenSteps } from "../report/hunt/broken-steps.ts";
+import type { HuntDetails } from "../report/hunt/hunt-schema.ts";
 import {
   countUndecided,
   describeUnfinishedChecklist,
@@ -10,9 +12,14 @@ import type { Shard } from "../runs/suite.ts";
 import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 
 /** Says how far a hunt got, and what became of the items that were tried but have not passed. */
-export function printChecklist(out: Terminal, checklist: ChecklistResult | undefined, shard?: Shard): void {
+export function printChecklist(
+  out: Terminal,
+  { checklist, procedures }: Pick<HuntDetails, "checklist" | "procedures">,
+  shard?: Shard,
+): void {
   if (shard !== undefined && shard.of > 1)
     printWrapped(out, `  ${out.say("hunt-part", { ...shard })}`, "  ", out.yellow);
+  if (procedures !== undefined) printWrapped(out, `  ${describeBrokenSteps(procedures, out.language)}`, "  ");
   if (checklist === undefined) return;
   const unfinished = describeUnfinishedChecklist(checklist, out.language);
   const counts = sumChecklist(checklist);

@@ -64,6 +64,7 @@ export function resultOfHunt(outcome: HuntOutcome): HuntResult {
     known,
     knownRuns,
     ...(outcome.checklist && { checklist: outcome.checklist }),
+    ...(outcome.procedures && { procedures: outcome.procedures }),
     ...(builds && { builds }),
     ...(outcome.unreached && { unreached: outcome.unreached }),
     ...(assertions && { unmetAssertions: listUnmetAssertions(assertions) }),
@@ -124,7 +125,7 @@ function printEnding(out: Terminal, outcome: HuntOutcome, verbose: boolean): voi
   if (findings.length > 0 && verbose) printEffort(out, outcome);
   if (verdict === "failed" && attempt !== undefined) printFailed(out, attempt);
   else if (findings.length === 0) printSearched(out, outcome, verbose);
-  if (verdict !== "failed") printChecklist(out, outcome.checklist, outcome.request.shard);
+  if (verdict !== "failed") printChecklist(out, outcome, outcome.request.shard);
   printLimits(
     out,
     listLimitsOfHunt({ ...outcome, scenarios: outcome.entries }, out.language).filter(({ isMajor }) => isMajor),

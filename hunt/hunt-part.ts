@@ -23,6 +23,11 @@ export function selectItems({ shard }: HuntPart, items: readonly ChecklistItem[]
   return shard === undefined ? items : items.filter(({ number }) => number % shard.of === shard.index - 1);
 }
 
+/** Returns a number from 0 to 1. Those of successive seeds spread evenly, and that of seed 1 is 0. */
+export function spreadSeed(seed: number): number {
+  return (Math.imul(seed - 1, GOLDEN_STEP) >>> 0) / 2 ** 32;
+}
+
 /**
  * Lets the seed choose every third item after the opening from all that are left, so that short hunts with new seeds reach
  * every item. The others keep their order. Successive seeds spread evenly over the items, from the most urgent one on.

@@ -144,6 +144,7 @@ function detailsOf(outcome: HuntOutcome): HuntDetails {
     untried,
     untestedActions,
     ...(outcome.checklist && { checklist: outcome.checklist }),
+    ...(outcome.procedures && { procedures: outcome.procedures }),
     ...(outcome.unreached && { unreached: outcome.unreached }),
     advice: listAdvice(outcome, true),
     repeat: repeatCommand(outcome),

@@ -2,6 +2,7 @@ import type { UpgradeCount } from "../runs/faults/upgrade-count.ts";
 import type { Need } from "../runs/faults/needs.ts";
 import type { Harm, UntestedReason } from "../runs/judge/data-outcome.ts";
 import type { FindingKind, FindingName } from "../runs/scenario.ts";
+import type { ProcedureCoverage } from "../report/hunt/broken-steps.ts";
 import type { ChecklistResult } from "../report/hunt/checklist-result.ts";
 import type { UnmetAssertion } from "../report/hunt/unmet-assertions.ts";
 import type { UnreachedCode } from "../report/hunt/unreached.ts";
@@ -52,6 +53,8 @@ export interface HuntResult {
    * `failed`, and that were `notReached`. A hunt from the same seed reaches the last item with `runsNeeded` runs.
    */
   readonly checklist?: ChecklistResult;
+  /** Present if the hunt of a replicated model has come to its procedures, which takes more than 20 runs. */
+  readonly procedures?: readonly ProcedureCoverage[];
   /** The upgrades and rollbacks that took place. Present only for a server with `upgradeFrom`. */
   readonly builds?: UpgradeCount;
   /** Present only if the hunt has measured what it reached. */

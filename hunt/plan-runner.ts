@@ -12,9 +12,13 @@ import { listNeeds } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
 import { itemizeFaults } from "../runs/shrink/single-messages.ts";
-import { beginSurvey, completeSurvey, surveyDesign } from "../scenarios/survey/design-survey.ts";
-import type { DesignSurvey, DesignSurveyOptions } from "../scenarios/survey/design-survey.ts";
-import type { SurveyOptions } from "../scenarios/sweep/survey.ts";
+import { beginSurvey, continueSurvey, surveyDesign } from "../scenarios/survey/design-survey.ts";
+import type {
+  DesignSurvey,
+  DesignSurveyOptions,
+  SurveyDepth,
+  SurveyOptions,
+} from "../scenarios/survey/design-survey.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import type { Finding } from "../runs/scenario.ts";
@@ -49,8 +53,8 @@ export interface SearchedRun extends EntryRun {
   readonly hasFailedRun?: boolean;
 }
 
-/** With `true`, the whole survey is made. `begin` and a begun survey ask for its first and its second part. */
-export type SurveyRequest = true | "begin" | DesignSurvey;
+/** A depth asks for a whole survey. `begin` asks for its first part, and a begun survey for its next one. */
+export type SurveyRequest = SurveyDepth | "begin" | DesignSurvey;
 
 /**
  * Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. With `surveys`, it
@@ -144,8 +148,10 @@ export function makeSurvey(
   request: SurveyRequest,
   options: DesignSurveyOptions,
 ): Promise<DesignSurvey> {
-  if (request === true) return surveyDesign(design, options);
-  return request === "begin" ? beginSurvey(design, options) : completeSurvey(design, request, options);
+  if (request === "begin") return beginSurvey(design, options);
+  return typeof request === "string"
+    ? surveyDesign(design, options, request)
+    : continueSurvey(design, request, options);
 }
 
 export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly NodeCrash[] = []): SearchedRun {

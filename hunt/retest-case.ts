@@ -3,7 +3,6 @@
  * design changes its timing.
  */
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
-import { NodeDrain } from "../host/nodejs/drain.ts";
 import { loadScenario } from "../loading/load-scenario.ts";
 import type { CaseRetest } from "../report/suite-report.ts";
 import type { ExpectationProblem } from "../runs/results/agreement.ts";
@@ -17,9 +16,8 @@ import type { Plan } from "../runs/plans/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import type { SuiteCase } from "../runs/suite.ts";
 import { drawVariant } from "../runs/plans/variants.ts";
-import type { DesignSurvey } from "../scenarios/survey/design-survey.ts";
+import type { DesignSurvey, SurveyDepth } from "../scenarios/survey/design-survey.ts";
 import { fitScenario } from "../scenarios/fitted.ts";
-import { Sweep, SWEEP } from "../scenarios/sweep/sweep.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { findingsOf } from "./known-findings.ts";
@@ -39,7 +37,7 @@ export interface RetestRequest extends Omit<SuiteCase, "expectation"> {
   readonly variants: number;
   readonly run: PlanRunner;
   /** Surveys the design. Resolves with undefined if the survey was interrupted, or did not end. */
-  readonly surveyDesign: () => Promise<DesignSurvey | undefined>;
+  readonly surveyDesign: (depth: SurveyDepth) => Promise<DesignSurvey | undefined>;
   readonly workers: number;
   readonly isTimeUp: () => boolean;
 }
@@ -70,7 +68,7 @@ interface SeedSeries extends Series {
 
 interface RetestContext extends RetestRequest {
   /** Surveys the design when it is first called. @throws UnsurveyedError */
-  readonly survey: () => Promise<DesignSurvey>;
+  readonly survey: (depth: SurveyDepth) => Promise<DesignSurvey>;
 }
 
 class UnsurveyedError extends Error {}
@@ -107,8 +105,8 @@ async function takeSteps(request: RetestRequest): Promise<RetestOutcome> {
   const attempt = chooseAttempt(request, varied);
   const run = attempt && { run: { variant: attempt.number } };
   let outcome: RetestOutcome = { attempt, retest: { variants: varied.runs, ...run, problems: varied.unfinished } };
-  let surveying: Promise<DesignSurvey> | undefined;
-  const context = { ...request, survey: () => (surveying ??= surveyOrThrow(request)) };
+  const surveys: Partial<Record<SurveyDepth, Promise<DesignSurvey>>> = {};
+  const context = { ...request, survey: (depth: SurveyDepth) => (surveys[depth] ??= surveyOrThrow(request, depth)) };
   try {
     if (hasPassed(outcome) && unfit.length > 0) outcome = await addSearch(context, outcome, unfit);
     return hasPassed(outcome) ? await addOriginal(context, outcome) : outcome;
@@ -123,8 +121,8 @@ function hasPassed({ attempt, retest }: RetestOutcome): boolean {
   return attempt === undefined || (attempt.run.verdict === "holds" && attempt.otherFingerprint === undefined);
 }
 
-async function surveyOrThrow({ surveyDesign }: RetestRequest): Promise<DesignSurvey> {
-  const survey = await surveyDesign();
+async function surveyOrThrow({ surveyDesign }: RetestRequest, depth: SurveyDepth): Promise<DesignSurvey> {
+  const survey = await surveyDesign(depth);
   if (survey === undefined) throw new UnsurveyedError();
   return survey;
 }
@@ -231,7 +229,7 @@ async function searchAgain(request: RetestContext, missing: readonly string[]): 
   const scenario = await findScenario(scenarioWord, request);
   const series = scenario && (await searchScenario(request, scenario, runs, missing));
   if (series !== undefined) return { ...series, scenario: scenarioWord };
-  const schedule = huntSchedule(design, await request.survey());
+  const schedule = huntSchedule(design, await request.survey("basic"));
   if (schedule.tried.length === 0)
     return { scenario: null, runs: 0, failing: undefined, passing: undefined, unfinished: [], problems: [NO_RUNS] };
   const hunted = await runSeries(request, runs, (index) => {
@@ -264,7 +262,6 @@ async function searchScenario(
 
 /** Returns undefined if the scenario cannot be loaded, or cannot test the design. */
 async function findScenario(word: string, { design, survey }: RetestContext): Promise<Scenario | undefined> {
-  if (word === SWEEP) return new Sweep(design).survey({ drain: new NodeDrain() });
   try {
     const scenario = await fitScenario(await loadScenario(word), design, survey);
     return canRun(scenario, design) && !isBeyondModel(scenario, design) ? scenario : undefined;

@@ -9,7 +9,7 @@ export const DEFAULT_PROGRESS: Duration = 30 * SECOND;
 const WAITS = 10;
 
 /** Returns the time within which changes must succeed again after the healing. */
-export function progressBound({ promises }: Topology): Duration {
+export function progressBound({ promises = [] }: Partial<Pick<Topology, "promises">>): Duration {
   const bounds = promises.flatMap((promise) => (promise.property === "progress" ? [promise.within] : []));
   return bounds.length === 0 ? DEFAULT_PROGRESS : Math.min(...bounds);
 }

@@ -49,7 +49,7 @@ export interface Suite {
   /** One line for a list. */
   readonly summary: string;
   readonly entries: readonly SuiteEntry[];
-  /** The topologies to sweep, each with so many seeds or else with one pass; see scenarios/sweep/. Default none. */
+  /** The topologies to sweep, each with so many seeds or else with one pass; see scenarios/procedures/sweep.ts. Default none. */
   readonly sweep?: { readonly topologies: readonly string[]; readonly seeds?: number };
   /** Run before any seed. */
   readonly cases: readonly SuiteCase[];

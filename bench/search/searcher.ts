@@ -2,15 +2,15 @@
  * The process that searches for the benchmark `search`. It is bundled with the sources of any checkout, so it may use only
  * what the version that it is compared with has too. It leaves out the shrinking and the story, which often take longer than the search.
  */
-import { runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
+import { makeSurvey, runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
-import { runInOrder, Search, type Attempt } from "../../hunt/search.ts";
+import { Search, type Attempt, type TriedPlan } from "../../hunt/search.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { isComplete, surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { processorSeconds } from "../measure.ts";
 
@@ -64,13 +64,23 @@ async function judgeEnd({ plan, run, otherFingerprint }: Attempt, { correct }: S
 async function searchDesign(job: SearchJob): Promise<SearchResult> {
   const design = await loadDesign(job.design);
   const begun = processorSeconds();
-  const schedule = huntSchedule(design, await surveyDesign(design, thisThread));
+  const run = runOnThisThread(design);
+  let survey = await surveyDesign(design, thisThread);
+  let schedule = huntSchedule(design, survey);
   let turns = 0;
-  const planAt = (): Plan => {
+  const drawNext = async (): Promise<Plan> => {
     for (;;) {
+      while (!isComplete(design, survey) && turns >= schedule.countOpeningRuns(job.seed)) {
+        survey = await makeSurvey(design, survey, thisThread);
+        schedule = huntSchedule(design, survey);
+      }
       const { scenario, seed } = schedule.runAt(turns++, job.seed);
       if (job.without?.includes(scenario.name) !== true) return drawPlan(scenario, design.id, seed);
     }
+  };
+  const tryAt = async (): Promise<TriedPlan> => {
+    const plan = await drawNext();
+    return { plan, run: await run(plan) };
   };
   const scenarios: Record<string, { runs: number; seconds: number }> = {};
   const marks = new Set<string>();
@@ -85,7 +95,7 @@ async function searchDesign(job: SearchJob): Promise<SearchResult> {
   };
   const search = new Search({ endsAtStall: true });
   const isTimeUp = (): boolean => processorSeconds() - begun >= job.seconds;
-  await search.run({ ...runInOrder(planAt, runOnThisThread(design)), runs: job.runs, workers: 1, isTimeUp, onCounted });
+  await search.run({ tryAt, run, runs: job.runs, workers: 1, isTimeUp, onCounted });
   const seconds = processorSeconds() - begun;
   const ended = search.decisive && (await judgeEnd(search.decisive, job));
   return { runs: search.runs, seconds, scenarios, marks: [...marks], ...(ended && { ended }) };

@@ -57,7 +57,7 @@ function printVerdict(out: Terminal, report: HuntReport, verbose: boolean): void
   };
   if (verbose) printTested(out, counts, "  ");
   else printTestedSummary(out, counts);
-  printChecklist(out, checklist);
+  printChecklist(out, hunt);
   if (verbose) printKindsOfItems(out, checklist);
   printLimits(
     out,

@@ -1,9 +1,6 @@
 import { existsSync } from "node:fs";
-import { NodeDrain } from "../../host/nodejs/drain.ts";
-import { CAREFUL_MODES } from "../../scenarios/sweep/suite.ts";
 import { SURVEY_SCENARIO } from "../../scenarios/survey/survey-plan.ts";
 import { surveyScenarioOf } from "../../scenarios/survey/survey-scenario.ts";
-import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { scenarios, scenariosOfDesigns } from "../../scenarios/catalogue.ts";
 import { CHECKLIST_KINDS } from "../../scenarios/checklist/checklist.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
@@ -84,8 +81,6 @@ export async function chooseAll(
     throw new UsageError(text("error-trace-option", { option, word: plain }));
   }
   for (const topology of given) await loadTopology(topology);
-  if (word === SWEEP)
-    return chooseSweeps(given.length > 0 ? given : command === "run" ? CAREFUL_MODES : CAREFUL_MODES.slice(0, 1));
   if (word === SURVEY_SCENARIO && command === "replay" && given[0] !== undefined)
     return [chooseTopology(surveyScenarioOf(findTopology(given[0])), word, given[0])];
   await refuseMistakenWord(command, plain);
@@ -116,17 +111,6 @@ function requireServer(command: string, word: string, scenario: Scenario, given:
   const isModel = (topology: string): boolean => realProgramOf(findTopology(topology)) === undefined;
   if (given.length === 0 || (CHECKLIST_KINDS.some((kind) => kind === word) && given.some(isModel)))
     throw new UsageError(text("error-needs-server", { command, scenario: word }));
-}
-
-/** Unlike other scenarios, the sweep is made anew for each design. */
-async function chooseSweeps(topologies: readonly string[]): Promise<[Choice, ...Choice[]]> {
-  const choices: Choice[] = [];
-  // Validate all names first, because each survey is slow.
-  const sweeps = topologies.map((topology) => [topology, new Sweep(findTopology(topology))] as const);
-  for (const [topology, sweep] of sweeps) {
-    choices.push(chooseTopology(await sweep.survey({ drain: new NodeDrain() }), SWEEP, topology));
-  }
-  return choices as [Choice, ...Choice[]];
 }
 
 function named(command: string, name: string | undefined): string {

@@ -7,7 +7,6 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import type { Finding } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { SWEEP } from "../../scenarios/sweep/sweep.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
 import { cellRun, isCellAddress } from "./cell-run.ts";
 import { mainFinding } from "./main-finding.ts";
@@ -52,7 +51,7 @@ export async function subjectOf(
     }
     if (!/^0+$/.test(coded.build)) noteOtherBuild(coded.build, "replay-seed-build", context);
     const { scenario, topology: of, seed: number } = coded;
-    if (!scenarios.has(scenario) && scenario !== SWEEP) {
+    if (!scenarios.has(scenario)) {
       const params = { command, topology: of, seed: number };
       throw new UsageError(text("error-code-of-file", { scenario }), text("error-give-file", params));
     }

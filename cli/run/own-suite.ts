@@ -4,9 +4,8 @@ import type { MessageId } from "../../messages/english.ts";
 import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { Sweep } from "../../scenarios/sweep/sweep.ts";
 import { whyUntried, type UntriedReason } from "../../hunt/schedule.ts";
-import { surveyWatched } from "../workers/watched-survey.ts";
+import { fitWatched, surveyWatched } from "../workers/watched-survey.ts";
 import { chooseAll, type Choice } from "../inputs/choose.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { scenarioReference } from "../../loading/load-scenario.ts";
@@ -22,10 +21,16 @@ import { sampledModes } from "../../scenarios/suites/sampled-modes.ts";
 const DEFAULT_SEEDS = 100;
 
 export function requestMode({ scenario, word, topology, expectation, ledger }: Choice, asked?: number): RequestedMode {
-  const wanted = asked ?? (scenario instanceof Sweep ? scenario.pass : undefined) ?? DEFAULT_SEEDS;
+  const wanted = asked ?? scenario.pass ?? DEFAULT_SEEDS;
   // A violation that is expected within N seeds can be judged only if at least N seeds run.
   const seeds = Math.max(wanted, expectation.kind === "violates" ? expectation.withinSeeds : 0);
   return { scenario, topology, expectation, seeds, asked, ledger, reference: scenarioReference(word) };
+}
+
+/** Like {@link requestMode}. By default, a scenario that counts through a list gets one pass, whose length takes a survey. */
+export async function requestWholePass(choice: Choice, asked?: number): Promise<RequestedMode> {
+  if (asked !== undefined || choice.scenario.pass === undefined) return requestMode(choice, asked);
+  return requestMode({ ...choice, scenario: await fitWatched(choice.scenario, choice.topology) });
 }
 
 /**
@@ -50,7 +55,7 @@ export async function requestOwnSuite(
       if (modes.some((mode) => mode.scenario.name === scenario.name && mode.topology === topology))
         throw new UsageError(text("error-same-entry", { scenario: word, topology }));
       words.set(scenario.name, word);
-      modes.push(requestMode(choice, entry.seeds));
+      modes.push(await requestWholePass(choice, entry.seeds));
     }
   }
   const files = [...words].filter(([, word]) => isScenarioFile(word));

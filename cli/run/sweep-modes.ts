@@ -1,12 +1,11 @@
-import { NodeDrain } from "../../host/nodejs/drain.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import type { Suite } from "../../runs/suite.ts";
-import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
-import { findTopology } from "../../loading/find-topology.ts";
+import { SWEEP } from "../../scenarios/procedures/sweep.ts";
+import { loadScenario } from "../../loading/load-scenario.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import { fitWatched } from "../workers/watched-survey.ts";
-import { requestMode } from "./own-suite.ts";
+import { requestWholePass } from "./own-suite.ts";
 import type { RequestedMode } from "./suite-request.ts";
 
 /**
@@ -23,9 +22,8 @@ export async function sweepModes({ sweep, entries }: Suite, chosen: readonly str
   const modes: RequestedMode[] = [];
   for (const topology of chosen.length === 0 ? sweep.topologies : chosen.filter(isSwept)) {
     await loadTopology(topology);
-    const scenario = new Sweep(findTopology(topology));
-    if (sweep.seeds === undefined) await scenario.survey({ drain: new NodeDrain() });
-    modes.push(requestMode({ scenario, word: SWEEP, topology, expectation: { kind: "holds" } }, sweep.seeds));
+    const choice = { scenario: await loadScenario(SWEEP), word: SWEEP, topology };
+    modes.push(await requestWholePass({ ...choice, expectation: { kind: "holds" } }, sweep.seeds));
   }
   return modes;
 }
@@ -40,7 +38,6 @@ export async function surveyFailedModes(
   for (const mode of modes) {
     const { scenario, topology } = mode;
     if (!failed.some((entry) => entry.scenario === scenario.name && entry.topology === topology)) continue;
-    if (scenario instanceof Sweep) await scenario.survey({ drain: new NodeDrain() });
     surveyed.push({ ...mode, scenario: await fitWatched(scenario, topology) });
   }
   return surveyed;

@@ -2,7 +2,7 @@ import { NodeDrain } from "../../host/nodejs/drain.ts";
 import { CachedSurvey } from "../../hunt/cached-survey.ts";
 import { surveyWithFirstRun, type SurveyRequest, type SurveyWithRun } from "../../hunt/plan-runner.ts";
 import { findTopology } from "../../loading/find-topology.ts";
-import { servesEveryScenario, type DesignSurvey } from "../../scenarios/survey/design-survey.ts";
+import { findMissingPart, hasDepth, type DesignSurvey } from "../../scenarios/survey/design-survey.ts";
 import type { Watched } from "./serve-seeds.ts";
 
 /** The surveys that one worker thread has made. Each takes several runs, so all scenarios of a design share it. */
@@ -16,9 +16,9 @@ export class ThreadSurveys {
   }
 
   async get(topology: string, request: SurveyRequest, watched: Watched): Promise<SurveyWithRun> {
-    if (request !== true) return this.getPart(topology, request, watched);
+    if (request === "begin" || typeof request !== "string") return this.getPart(topology, request, watched);
     let whole = await this.getPart(topology, "begin", watched);
-    while (!servesEveryScenario(findTopology(topology), whole.survey)) {
+    while (!hasDepth(findTopology(topology), whole.survey, request)) {
       const { survey, hasFailedRun } = await this.getPart(topology, whole.survey, watched);
       whole = { survey, firstRun: whole.firstRun, hasFailedRun: whole.hasFailedRun || hasFailedRun };
     }
@@ -26,12 +26,12 @@ export class ThreadSurveys {
   }
 
   private async getPart(topology: string, request: "begin" | DesignSurvey, watched: Watched): Promise<SurveyWithRun> {
-    const part = request === "begin" ? "first" : request.traffic === undefined ? "second" : "third";
+    const design = findTopology(topology);
+    const part = request === "begin" ? "first" : (findMissingPart(design, request) ?? "whole");
     const key = `${part} ${topology}`;
     const earlier = this.made.get(key);
     if (earlier !== undefined) return earlier;
     const { onEvent, onPrepare, onEnd, coverage } = watched;
-    const design = findTopology(topology);
     // The watchdog pauses, because it would take the hashing of large host folders for an endless loop.
     onEnd();
     const cached = CachedSurvey.find(design, part, coverage);

@@ -19,7 +19,7 @@ import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { runNamed, UNKNOWN_FILE } from "./failure.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { surveyDesign, type SurveyDepth } from "../../scenarios/survey/design-survey.ts";
 
 /** How much was tried for a saved case that has passed. */
 export interface CaseResult {
@@ -61,7 +61,12 @@ async function testCase(file: string, other: string | undefined, variants: numbe
   const subject = { source: file, plan, scenarioWord, idleFaults: saved?.idleFaults, shows: saved?.shows };
   const run = runNamed(design, `the case ${file}`);
   const exact = await run(plan);
-  const here = { run, surveyDesign: () => surveyDesign(design, thisThread), workers: 1, isTimeUp: () => false };
+  const here = {
+    run,
+    surveyDesign: (depth: SurveyDepth) => surveyDesign(design, thisThread, depth),
+    workers: 1,
+    isTimeUp: () => false,
+  };
   const request = { ...subject, ...here, design, exact, variants };
   const { retest, attempt } = variants === 0 || isUnexpected(exact, HOLDS) ? {} : await retestCase(request);
   if (attempt?.otherFingerprint !== undefined) return `${file}\n${NONDETERMINISTIC}`;

@@ -197,7 +197,9 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   if (typeof given !== "string" || isScenarioModule(given)) checkPlans(scenario.name, scenario, [...designs.values()]);
   for (const [id, design] of designs) {
     checkOperations(scenario.name, scenario, design);
-    const fitted = await fitScenario(scenario, design, () => surveyDesign(design, { drain: new NodeDrain() }));
+    const fitted = await fitScenario(scenario, design, (depth) =>
+      surveyDesign(design, { drain: new NodeDrain() }, depth),
+    );
     const areDefaults = own === undefined && scenario.hasDefaultDesigns === true;
     const test = new SeedTest(fitted, id, design, openLedger(scenario, design, [...designs.values()], areDefaults));
     let firstUndecided: string | undefined;

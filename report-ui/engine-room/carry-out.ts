@@ -9,7 +9,6 @@ import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/definition/complete-scenario.ts";
 import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
-import { Sweep, SWEEP } from "../../scenarios/sweep/sweep.ts";
 import type { ToEngineRoom } from "./messages.ts";
 
 /** The requested scenario does not exist in this build. */
@@ -38,11 +37,12 @@ export async function planOf(subject: ToEngineRoom["subject"], drain: Drain): Pr
   }
   if (subject.drawn !== undefined) return { ...subject.drawn, topology: subject.topology };
   const design = topologyNamed(subject.topology);
-  const swept = subject.scenario === SWEEP ? design : undefined;
-  const scenario = swept === undefined ? scenarios.get(subject.scenario) : await new Sweep(swept).survey({ drain });
+  const scenario = scenarios.get(subject.scenario);
   if (scenario === undefined)
     throw new UnknownScenarioError(`there is no scenario '${subject.scenario}' in this build`);
   const fitted =
-    design === undefined ? scenario : await fitScenario(scenario, design, () => surveyDesign(design, { drain }));
+    design === undefined
+      ? scenario
+      : await fitScenario(scenario, design, (depth) => surveyDesign(design, { drain }, depth));
   return drawPlan(fitted, subject.topology, subject.seed);
 }

@@ -10,6 +10,7 @@ import { listLimitsOfHunt } from "../../report/hunt/untested.ts";
 import { Fold } from "../shell/fold.tsx";
 import { usePage } from "../shell/page.ts";
 import { HuntChecklist } from "./hunt-checklist.tsx";
+import { HuntProcedures } from "./hunt-procedures.tsx";
 import { Bar } from "./result-bar.tsx";
 import "./hunt-totals.css";
 
@@ -29,6 +30,7 @@ export function HuntTotals({ hunt }: Props) {
       <Scenarios hunt={hunt} />
       <Faults hunt={hunt} />
       {hunt.checklist && <HuntChecklist checklist={hunt.checklist} />}
+      {hunt.procedures && <HuntProcedures procedures={hunt.procedures} />}
       <Untested hunt={hunt} />
     </div>
   );

@@ -46,6 +46,7 @@ export const huntSchema = v.strictObject({
   tolerated: v.nullable(names),
   untried: rows({ scenario: v.string(), reason: v.picklist(["not-possible", "beyond-model", "no-engine"]) }),
   untestedActions: names,
+  procedures: v.exactOptional(rows({ name: v.string(), steps: names, broken: names, items: count, tried: count })),
   checklist: v.exactOptional(
     v.strictObject({
       kinds: rows({

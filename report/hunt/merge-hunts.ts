@@ -6,6 +6,7 @@ import { compareFindingNeeds, nameFinding, sumKnown } from "../describe-known.ts
 import { joinEntries, joinExpectations } from "../join-entries.ts";
 import { checkParts, latest, mergeTimings, type NamedReport } from "../merge-reports.ts";
 import type { SuiteReportEntry } from "../suite-report.ts";
+import { mergeProcedures } from "./broken-steps.ts";
 import { sumChecklist, type ChecklistResult } from "./checklist-result.ts";
 import type { HuntDetails, HuntFinding } from "./hunt-schema.ts";
 import { isHunt, summarizeHunt, sumScenarios, type HuntReport } from "./hunt-summary.ts";
@@ -103,6 +104,7 @@ export function withoutSeedAdvice(entry: SuiteReportEntry): SuiteReportEntry {
 function mergeDetails(hunts: readonly HuntDetails[]): HuntDetails {
   const [{ checklist: _checklist, unreached: _unreached, ...first }] = hunts as [HuntDetails];
   const failure = hunts.find((hunt) => hunt.failure !== undefined)?.failure;
+  const procedures = mergeProcedures(hunts.flatMap((hunt) => hunt.procedures ?? []));
   const checklists = hunts.flatMap(({ checklist }) => checklist ?? []);
   const unreached = hunts.flatMap((hunt) => hunt.unreached ?? []);
   const advice = groupBy(
@@ -114,6 +116,7 @@ function mergeDetails(hunts: readonly HuntDetails[]): HuntDetails {
     ...(failure && { failure }),
     hasEndedAtFinding: hunts.some(({ hasEndedAtFinding }) => hasEndedAtFinding),
     untestedActions: keepCommon(hunts.map(({ untestedActions }) => untestedActions)),
+    ...(procedures.length > 0 && { procedures }),
     ...(checklists.length > 0 && { checklist: mergeChecklists(checklists) }),
     // A part that has measured nothing may have reached any of the code.
     ...(unreached.length === hunts.length && { unreached: mergeUnreached(unreached) }),

@@ -13,7 +13,8 @@ import {
   hasRegisterOperation,
   toleratesOnAll,
 } from "./course.ts";
-import type { Course, Timing } from "./course.ts";
+import type { Course } from "./course.ts";
+import type { Timing } from "../definition/plan-builder.ts";
 
 /**
  * A kind of change, which a server may store in its own way. An `overwrite` keeps about the size of the value, so it may

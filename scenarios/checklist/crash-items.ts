@@ -5,7 +5,8 @@ import type { KeptPart } from "../../sim/fs/power-loss/kept-part.ts";
 import type { CallStep } from "../../runs/faults/trigger.ts";
 import { fill, type Filling } from "./activities.ts";
 import type { CallPoint } from "./call-points.ts";
-import type { Course, Timing } from "./course.ts";
+import type { Course } from "./course.ts";
+import type { Timing } from "../definition/plan-builder.ts";
 import {
   aimAt,
   chooseStrictestNeed,

@@ -9,7 +9,8 @@ import { PARTIAL_WRITES } from "../storage-faults/faults.ts";
 import { choosePageFilling, CUT_BETWEEN_PAGES, fill, hasValue, killBetweenPages, tearWrite } from "./activities.ts";
 import type { Filling } from "./activities.ts";
 import { isSameFile, type CallPoint } from "./call-points.ts";
-import { chooseHardestCrash, getsLargeValues, toleratesOnAll, type Course, type Timing } from "./course.ts";
+import { chooseHardestCrash, getsLargeValues, toleratesOnAll, type Course } from "./course.ts";
+import type { Timing } from "../definition/plan-builder.ts";
 import { aimAt, describeAim, enterPhase, worsen, writeAndRestart, type Item, type DiskSubject } from "./item.ts";
 import type { Phase } from "./phases.ts";
 

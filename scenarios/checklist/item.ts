@@ -14,7 +14,8 @@ import {
   type Filling,
 } from "./activities.ts";
 import { isSameFile, type CallKind, type CallPoint } from "./call-points.ts";
-import type { Course, Timing } from "./course.ts";
+import type { Course } from "./course.ts";
+import type { Timing } from "../definition/plan-builder.ts";
 import type { PhaseSurvey } from "./phase-survey.ts";
 import type { Phase } from "./phases.ts";
 

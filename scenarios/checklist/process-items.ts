@@ -78,7 +78,7 @@ function watchFault(on: FaultSubject, fault: Fault): Round {
   return (cluster) => {
     const lasts = Math.max(cluster.failovers(LONG_OUTAGE), RESTART_DELAY);
     cluster.beginRound();
-    cluster.strike(cluster.course.now, lasts, on, fault);
+    cluster.course.inject(cluster.course.now, lasts, on, fault);
     cluster.watchOutage(lasts);
     cluster.watchers.probe(cluster.course.now + cluster.hop);
     cluster.endRound();

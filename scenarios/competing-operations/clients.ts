@@ -1,7 +1,8 @@
 /** Draws the clients of scenario `competing-operations`. */
 
+import type { PlanBuilder } from "../definition/plan-builder.ts";
 import { SECOND } from "../kit.ts";
-import type { ClientPlan, ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
+import type { ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import type { CompetingCourse, Contest } from "./course.ts";
 import type { OperationSource } from "./operations.ts";
 
@@ -11,25 +12,22 @@ const CLIENT_SETS = 3;
 export const PATIENCE: Duration = 2.5 * SECOND;
 
 /** In each contest, some rivals begin together at different nodes, while an observer reads from one node after another. */
-export function drawCompetingClients(
+export function addCompetingClients(
+  plan: PlanBuilder,
   random: RandomStream,
   workload: WorkloadKind,
   source: OperationSource,
   course: CompetingCourse,
-): ClientPlan[] {
-  const clients = new Map<string, ClientPlan>();
-  const add = (machine: string, set: number, steps: readonly ClientStep[]): void => {
-    const name = `${machine}-${set + 1}`;
-    const all = [...(clients.get(name)?.steps ?? []), ...steps];
-    clients.set(name, { name, workload, machine, patience: PATIENCE, keepAlive: true, healthChecks: true, steps: all });
-  };
+): void {
+  const traits = { workload, patience: PATIENCE, keepAlive: true, healthChecks: true };
+  const add = (machine: string, set: number, steps: readonly ClientStep[]): void =>
+    plan.addSteps({ ...traits, name: `${machine}-${set + 1}`, machine }, ...steps);
   for (const [place, contest] of course.contests.entries()) {
     const set = place % CLIENT_SETS;
     for (const [rival, steps] of drawRivals(random, source, contest, course.hop).entries())
       add(`rival${rival + 1}`, set, steps);
     add("observer", set, drawObservations(random, source, contest, course.hop));
   }
-  return [...clients.values()];
 }
 
 /** Returns the steps of each rival. */

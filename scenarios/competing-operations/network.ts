@@ -2,24 +2,15 @@
 
 import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, SECOND } from "../kit.ts";
-import type { Duration, Fault, PlannedFault, RandomStream } from "../kit.ts";
-import { BETWEEN, strike } from "../schedules/schedule.ts";
+import type { Fault, PlannedFault, RandomStream } from "../kit.ts";
+import { BETWEEN, disturbMessages, strike, type MessageRates } from "../schedules/schedule.ts";
 import { nodeAt, type CompetingCourse, type Contest } from "./course.ts";
 import { sortMessages, type MessageKinds } from "./message-kinds.ts";
 
-const PER_MILLION_IN_PERCENT = 10_000;
 /** A message that is this late arrives after most operations have given up. */
 const BEYOND_TIMEOUTS = 2 * SECOND;
 /** With more kinds of requests diverted at once, hardly any operation would succeed. */
 const MAX_PHASES = 3;
-
-/** Each rate is in percent of the messages. */
-interface Rates {
-  readonly lost?: number;
-  readonly late?: number;
-  readonly repeated?: number;
-  readonly maxDelay?: Duration;
-}
 
 export class ContestNetwork {
   private readonly random: RandomStream;
@@ -148,15 +139,7 @@ export class ContestNetwork {
     return random.chance(2, 3) && kinds.requests.length > 1 ? random.pick(kinds.requests.slice(1)) : this.drawKind();
   }
 
-  private disturb({ lost, late, repeated, maxDelay }: Rates, message?: string): Fault {
-    return {
-      kind: "unreliable-messages",
-      ...(message !== undefined && { message }),
-      ...(lost !== undefined && { lost: lost * PER_MILLION_IN_PERCENT }),
-      ...(late !== undefined && { late: late * PER_MILLION_IN_PERCENT }),
-      ...(repeated !== undefined && { repeated: repeated * PER_MILLION_IN_PERCENT }),
-      ...(maxDelay !== undefined && { maxDelay }),
-      salt: this.salt++,
-    };
+  private disturb(rates: MessageRates, message?: string): Fault {
+    return { ...disturbMessages(rates, message), salt: this.salt++ };
   }
 }

@@ -1,13 +1,12 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import { PlanBuilder, surveyedCluster } from "../definition/plan-builder.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { promotionOf } from "../survey/failover-survey.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
+import { paceOfFailover } from "../survey/pace.ts";
 import { defineScenario, hold, machines, type Scenario, holdEverywhere } from "../kit.ts";
 import { isReplicated } from "../survey/node-roles.ts";
-import { drawCompetingClients, PATIENCE } from "./clients.ts";
+import { addCompetingClients, PATIENCE } from "./clients.ts";
 import { drawCompetingCourse } from "./course.ts";
 import { ContestMachineFaults } from "./machine-faults.ts";
 import { ContestNetwork } from "./network.ts";
@@ -26,7 +25,6 @@ export function hasNoLeader({ leaderless }: Pick<Topology, "leaderless">, survey
  * overlap at different nodes, and a fault between their phases.
  */
 export function competingOperationsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
-  const { faultModel } = design;
   const [usual = "register", ...others] = supportedWorkloads(design);
   return defineScenario({
     name: "competing-operations",
@@ -39,22 +37,18 @@ export function competingOperationsOf(design: SurveyedDesign, survey: DesignSurv
       const operations = random("operations");
       const workload = others.length > 0 && operations.chance(1, 3) ? operations.pick(others) : usual;
       const source = createOperationSource(operations, design, workload);
-      const faults = [
-        ...new ContestNetwork(random("network"), survey, course).draw(),
-        ...new ContestMachineFaults(random("machines"), survey, faultModel, course).draw(),
-      ];
+      const plan = new PlanBuilder(design, paceOfFailover(survey));
+      plan.faults.push(...new ContestNetwork(random("network"), survey, course).draw());
+      new ContestMachineFaults(plan, random("machines"), survey, course).draw();
+      plan.dropUntolerated();
+      addCompetingClients(plan, random("clients"), workload, source, course);
       // A slow sync lets a second request reach a node while it still stores the first.
       const sync = Math.floor(course.hop / 8);
-      const after = course.end + 2 * PATIENCE;
-      return {
+      return plan.build({
         ...machines(course.hasSlowDisks ? { syncTimes: [Math.floor(sync / 2), sync, 2 * sync] } : "nvme"),
-        cluster: { replicas: course.replicas, engine: {}, settings: SURVEYED.settings },
-        clients: drawCompetingClients(random("clients"), workload, source, course),
-        faults: faults.filter(({ fault }) => toleratesKind(faultModel, fault.kind)),
-        onCall: SURVEYED.onCall,
-        healing: { notBefore: course.end, after, core: random("core").choice() },
-        limit: after + DEFAULT_LIMIT,
-      };
+        ...surveyedCluster(course.replicas),
+        healing: { notBefore: course.end, after: course.end + 2 * PATIENCE, core: random("core").choice() },
+      });
     },
   });
 }

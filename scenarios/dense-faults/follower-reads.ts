@@ -5,7 +5,7 @@ import { isReadOnly, keysOf } from "../../topologies/operations/operation.ts";
 import type { DesignSurvey } from "../survey/design-survey.ts";
 import { promotionOf } from "../survey/failover-survey.ts";
 import type { ClientPlan, ClientStep, RandomStream } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
+import { drawPercent } from "../definition/plan-builder.ts";
 import type { DenseCourse } from "./course.ts";
 
 const READERS = 2;

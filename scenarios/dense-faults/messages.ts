@@ -3,14 +3,13 @@
 import { isOfKind } from "../../host/message-name.ts";
 import type { DesignSurvey } from "../survey/design-survey.ts";
 import type { Fault, RandomStream } from "../kit.ts";
+import { disturbMessages, type MessageRates } from "../schedules/schedule.ts";
 import type { DenseCourse } from "./course.ts";
 
-const PER_MILLION_IN_PERCENT = 10_000;
-
-/** Each rate is in percent of the messages, and `maxDelay` is in percent of the pace. */
-type MessageRates = Readonly<Partial<Record<"lost" | "late" | "repeated" | "maxDelay", number>>>;
-
-/** A late copy reaches a later round, and unlike a late or lost message, it does not keep its own round from succeeding. */
+/**
+ * In the rates of this file, `maxDelay` is in percent of the pace. A late copy reaches a later round, and unlike a late or
+ * lost message, it does not keep its own round from succeeding.
+ */
 const LATE_COPIES: MessageRates = { repeated: 100, maxDelay: 400 };
 const DISTURBANCES: readonly MessageRates[] = [
   LATE_COPIES,
@@ -39,13 +38,9 @@ export function drawNetworkFaults(random: RandomStream, survey: DesignSurvey, co
   return faults;
 }
 
-function toFault({ lost, late, repeated, maxDelay }: MessageRates, { pace }: DenseCourse, message?: string): Fault {
-  return {
-    kind: "unreliable-messages",
-    ...(message !== undefined && { message }),
-    ...(lost !== undefined && { lost: lost * PER_MILLION_IN_PERCENT }),
-    ...(late !== undefined && { late: late * PER_MILLION_IN_PERCENT }),
-    ...(repeated !== undefined && { repeated: repeated * PER_MILLION_IN_PERCENT }),
-    ...(maxDelay !== undefined && { maxDelay: Math.floor((pace * maxDelay) / 100) }),
-  };
+function toFault({ maxDelay, ...rates }: MessageRates, { pace }: DenseCourse, message?: string): Fault {
+  return disturbMessages(
+    { ...rates, ...(maxDelay !== undefined && { maxDelay: Math.floor((pace * maxDelay) / 100) }) },
+    message,
+  );
 }

@@ -7,8 +7,8 @@ import type { DesignSurvey } from "../survey/design-survey.ts";
 import { promotionOf } from "../survey/failover-survey.ts";
 import { ALL_NODES, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
-import { ALL, anyOf, BETWEEN, FROM_NODES, pickTolerated, PRIMARY, strike } from "../schedules/schedule.ts";
+import { drawPercent, type PlanBuilder } from "../definition/plan-builder.ts";
+import { ALL, anyOf, BETWEEN, CRASHES, FROM_NODES, KILL, PRIMARY, strike, SYNCS } from "../schedules/schedule.ts";
 import type { DenseCourse } from "./course.ts";
 import { isUsualMessage } from "./messages.ts";
 
@@ -19,10 +19,6 @@ const HOPS_AFTER_TAKEOVER = 7;
 const HALVES: Fault = { kind: "partition", shape: "halves" };
 const BRIDGE: Fault = { kind: "partition", shape: "bridge" };
 const REPLICAS: FaultSubject = { role: "replica", choice: 0, count: ALL };
-const SYNCS: readonly Step[] = [
-  { call: "fsync", edge: "begins" },
-  { call: "fsync", edge: "ends" },
-];
 
 /** A fault without the time at which it strikes. */
 type Outage = Pick<PlannedFault, "on" | "fault" | "lasts">;
@@ -44,13 +40,13 @@ export function drawAnyFault(random: RandomStream, model: FaultModel, { pace, en
 export class DenseOutages {
   private readonly random: RandomStream;
   private readonly survey: DesignSurvey;
-  private readonly model: FaultModel;
+  private readonly plan: PlanBuilder;
   private readonly course: DenseCourse;
 
-  constructor(random: RandomStream, survey: DesignSurvey, model: FaultModel, course: DenseCourse) {
+  constructor(plan: PlanBuilder, random: RandomStream, survey: DesignSurvey, course: DenseCourse) {
     this.random = random;
     this.survey = survey;
-    this.model = model;
+    this.plan = plan;
     this.course = course;
   }
 
@@ -112,7 +108,9 @@ export class DenseOutages {
   }
 
   private drawCut(on: FaultSubject, isBrief: boolean): Outage {
-    const fault = this.oneOf(this.course.replicas > 2 ? [FROM_NODES, HALVES] : [FROM_NODES]);
+    const cuts = this.course.replicas > 2 ? [FROM_NODES, HALVES] : [FROM_NODES];
+    // The run would withhold a partition that the design does not tolerate.
+    const fault = this.plan.tolerates(FROM_NODES) ? this.random.pick(cuts) : KILL;
     return { on, fault, lasts: isBrief ? this.percent(20, 60) : this.percent(110, 190) };
   }
 
@@ -144,30 +142,25 @@ export class DenseOutages {
     const outages: Outage[] = [
       this.drawRestart(on),
       this.drawRestart(ALL_NODES),
-      { on, fault: this.drawCrash(), lasts: this.percent(50, 250) },
+      { on, fault: this.plan.pickFault(this.random, CRASHES), lasts: this.percent(50, 250) },
       { on, fault: { kind: "pause" }, lasts: this.percent(50, 250) },
       { on, fault: FROM_NODES, lasts: this.percent(80, 250) },
       { on, fault: HALVES, lasts: this.percent(150, 400) },
       { on: other, fault: BRIDGE, lasts: this.percent(100, 300) },
       { on: { ...on, and: other }, fault: BETWEEN, lasts: this.percent(50, 300) },
     ];
-    return pickTolerated(random, this.model, outages) ?? random.pick(outages);
+    return this.plan.pickFault(random, outages);
   }
 
   private drawRestart(on: FaultSubject): Outage {
-    return { on, fault: this.drawCrash(), lasts: this.survey.storage.downtime + this.percent(0, 2) };
-  }
-
-  private drawCrash(): Fault {
-    return this.oneOf([{ kind: "power-loss" }, { kind: "power-loss" }, { kind: "kill" }]);
-  }
-
-  /** The run withholds a fault that the design does not tolerate, so a kill takes its place. */
-  private oneOf(faults: readonly Fault[]): Fault {
-    return pickTolerated(this.random, this.model, faults) ?? { kind: "kill" };
+    return {
+      on,
+      fault: this.plan.pickFault(this.random, CRASHES),
+      lasts: this.survey.storage.downtime + this.percent(0, 2),
+    };
   }
 
   private percent(least: number, most: number): Duration {
-    return drawPercent(this.random, this.course.pace, least, most);
+    return this.plan.drawPercent(this.random, least, most);
   }
 }

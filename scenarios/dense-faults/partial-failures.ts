@@ -3,21 +3,20 @@
  * other nodes replace it, so it must stop serving before its successor begins.
  */
 
-import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
 import type { DesignSurvey } from "../survey/design-survey.ts";
 import type { Duration, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
+import type { PlanBuilder } from "../definition/plan-builder.ts";
 import { anyOf, BETWEEN, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
 import type { DenseCourse } from "./course.ts";
 
 /** Returns the faults of one primary after another. Those that the design does not tolerate are left out. */
 export function drawPartialFailures(
+  plan: PlanBuilder,
   random: RandomStream,
   survey: DesignSurvey,
-  model: FaultModel,
   { pace, end, replicas }: DenseCourse,
 ): PlannedFault[] {
-  const percent = (least: number, most: number): Duration => drawPercent(random, pace, least, most);
+  const percent = (least: number, most: number): Duration => plan.drawPercent(random, least, most);
 
   /** The primary loses its links to half of the replicas, and later to the others, which may restart at that time. */
   const cutInStages = (at: Duration, lasts: Duration): PlannedFault[] => {
@@ -44,5 +43,5 @@ export function drawPartialFailures(
     faults.push(...random.pick(failures)(at, lasts));
     at += lasts;
   }
-  return faults.filter(({ fault }) => toleratesKind(model, fault.kind)).map((fault) => ({ ...fault, until: end }));
+  return faults.filter(({ fault }) => plan.tolerates(fault)).map((fault) => ({ ...fault, until: end }));
 }

@@ -7,8 +7,8 @@ import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
-import { anyOf, FROM_NODES, pickTolerated, PRIMARY, strike } from "../schedules/schedule.ts";
+import type { PlanBuilder } from "../definition/plan-builder.ts";
+import { anyOf, CRASHES, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
 import type { DenseCourse } from "./course.ts";
 
 /** After these faults, a node goes on with the memory that it had before. */
@@ -17,11 +17,6 @@ const ABSENCES: readonly Fault[] = [
   { kind: "pause" },
   { kind: "partition", shape: "isolate" },
   FROM_NODES,
-];
-const CRASHES: readonly Fault[] = [
-  { kind: "power-loss", keepsNothing: true },
-  { kind: "power-loss" },
-  { kind: "kill" },
 ];
 const WIPE: Fault = { kind: "wipe" };
 /** About how many messages and syncs follow each other while a node catches up. */
@@ -36,13 +31,13 @@ interface Episode {
 export class InterruptedRecoveries {
   private readonly random: RandomStream;
   private readonly survey: DesignSurvey;
-  private readonly design: SurveyedDesign;
+  private readonly plan: PlanBuilder;
   private readonly course: DenseCourse;
 
-  constructor(random: RandomStream, survey: DesignSurvey, design: SurveyedDesign, course: DenseCourse) {
+  constructor(plan: PlanBuilder, random: RandomStream, survey: DesignSurvey, course: DenseCourse) {
     this.random = random;
     this.survey = survey;
-    this.design = design;
+    this.plan = plan;
     this.course = course;
   }
 
@@ -67,7 +62,7 @@ export class InterruptedRecoveries {
       at,
       this.percent(120, 350),
       this.drawNode(),
-      this.pickTolerated([...ABSENCES, { kind: "kill" }]),
+      this.plan.pickFault(this.random, [...ABSENCES, { kind: "kill" }]),
     );
     const crash = this.drawRestart(at + outage.lasts + this.drawMoment(), ALL_NODES);
     return { faults: [outage, crash], end: crash.at + crash.lasts };
@@ -82,7 +77,7 @@ export class InterruptedRecoveries {
     const down = { ...restart, lasts: restart.lasts + random.pick([0, this.percent(100, 200)]) };
     const started = at + down.lasts;
     const stop = random.chance(2, 3)
-      ? strike(started, this.percent(120, 350), on, this.pickTolerated(ABSENCES))
+      ? strike(started, this.percent(120, 350), on, this.plan.pickFault(this.random, ABSENCES))
       : this.drawRestart(started, on);
     const aimed =
       survey.rare.length > 0 && random.chance(1, 2)
@@ -94,7 +89,7 @@ export class InterruptedRecoveries {
   /** Each outage lasts about as long as a failover, so that a former primary can lead again with its old memory. */
   private readonly drawBriefOutages = (from: Duration): Episode => {
     const on = this.drawNode();
-    const fault = this.pickTolerated(ABSENCES);
+    const fault = this.plan.pickFault(this.random, ABSENCES);
     const faults: PlannedFault[] = [];
     let at = from;
     for (let left = this.random.between(3, 4); left > 0; left--) {
@@ -111,8 +106,8 @@ export class InterruptedRecoveries {
 
   private drawRestart(at: Duration, on: FaultSubject): PlannedFault {
     // Only a lost disk makes a design recover from its service.
-    const crashes = survivesLossOfAllDisks(this.design) ? [...CRASHES, WIPE, WIPE] : CRASHES;
-    return strike(at, this.survey.storage.downtime, on, this.pickTolerated(crashes));
+    const crashes = survivesLossOfAllDisks(this.plan.design) ? [...CRASHES, WIPE, WIPE] : CRASHES;
+    return strike(at, this.survey.storage.downtime, on, this.plan.pickFault(this.random, crashes));
   }
 
   /** Returns how long after the beginning of a recovery a fault strikes. */
@@ -124,13 +119,8 @@ export class InterruptedRecoveries {
     return this.random.below(Math.min(pace, longest));
   }
 
-  /** If the design tolerates none of the faults, the run withholds the one that is drawn. */
-  private pickTolerated(faults: readonly Fault[]): Fault {
-    return pickTolerated(this.random, this.design.faultModel, faults) ?? this.random.pick(faults);
-  }
-
   private percent(least: number, most: number): Duration {
-    return drawPercent(this.random, this.course.pace, least, most);
+    return this.plan.drawPercent(this.random, least, most);
   }
 }
 

@@ -12,7 +12,7 @@ import { paceOfFailover } from "../survey/pace.ts";
 import { ALL_NODES, defineScenario, drawCluster, hold, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, Fault, FaultSubject } from "../kit.ts";
 import type { PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
+import { drawPercent } from "../definition/plan-builder.ts";
 import { anyOf, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 

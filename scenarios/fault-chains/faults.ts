@@ -1,20 +1,18 @@
 /** Draws the faults and actions of scenario `fault-chains`. Each run has only a few kinds, so that those meet in many orders. */
 
 import { ANY_MESSAGE, type Step, type Trigger } from "../../runs/faults/trigger.ts";
-import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import { restartsCheaply } from "../../topologies/definition/real-program.ts";
 import { drawAddedFault, listAddedKinds } from "../checklist/added-fault-items.ts";
 import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
 import * as failures from "../checklist/replication/failures.ts";
-import { KILL, measureRestart, POWER_LOSS, RESET, slowSyncs, type Failure } from "../checklist/replication/failures.ts";
+import { measureRestart, slowSyncs, type Failure } from "../checklist/replication/failures.ts";
 import { findTakeover } from "../checklist/replication/members.ts";
 import type { Duration, Fault, FaultSubject, RandomStream } from "../kit.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
-import { ALWAYS, anyOf, FROM_NODES } from "../schedules/schedule.ts";
+import { ALWAYS, anyOf, FROM_NODES, KILL, POWER_LOSS, RESET, SYNCED } from "../schedules/schedule.ts";
 
 /** The lengths of a round, in failovers. Without a leader, no operation has to wait for an election. */
 const LENGTHS = { withLeader: [1.25, 1.5, 2], withoutLeader: [0.25, 0.5, 1] } as const;
-const SYNCED: Step = { call: "fsync", edge: "ends" };
 const MESSAGE_STEPS: readonly Step[] = [
   { message: ANY_MESSAGE, edge: "sent" },
   { message: ANY_MESSAGE, edge: "delivered" },
@@ -82,7 +80,7 @@ export class ChainFaults {
     // In a cluster with a leader, long delays mostly cause elections, which the other faults cause too.
     const isCalm = cluster.leadership !== "none" && random.chance(5, 6);
     for (const fault of isCalm ? [] : this.keepTolerated([{ kind: "unreliable-messages", ...rates }]))
-      cluster.strike(from, course.now - from, course.stores, fault);
+      cluster.course.inject(from, course.now - from, course.stores, fault);
   }
 
   private listAbsences(): Failure[] {
@@ -134,7 +132,7 @@ export class ChainFaults {
   }
 
   private keepTolerated(faults: readonly Fault[]): Fault[] {
-    return faults.filter(({ kind }) => toleratesKind(this.cluster.course.design.faultModel, kind));
+    return faults.filter((fault) => this.cluster.course.tolerates(fault));
   }
 
   private addAbsence(isInterrupted: boolean): Duration {
@@ -155,7 +153,7 @@ export class ChainFaults {
     const pause = cluster.failovers(0.25);
     const length = pause + (isInterrupted ? Math.floor(this.length / 2) : cluster.approach);
     const fault: Fault = { kind: "operator", action: random.pick(this.actions) };
-    cluster.strike(now + pause, 0, cluster.chooseReplica().subject, fault);
+    cluster.course.inject(now + pause, 0, cluster.chooseReplica().subject, fault);
     if (isInterrupted) this.interrupt(now + pause, now + length, this.drawUnusualMessage());
     return length;
   }
@@ -168,14 +166,14 @@ export class ChainFaults {
     const fault = random.pick(isSync && crashes.length > 0 ? crashes : this.interruptions);
     const isBrief = fault !== FROM_NODES && random.chance(cluster.leadership === "none" ? 3 : 1, 4);
     const timing = { trigger: { ...trigger, there: random.chance(isSync ? 3 : 1, 4) }, until };
-    cluster.strike(at, isBrief ? measureRestart(cluster) : until - at, cluster.chooseLeader(), fault, timing);
+    cluster.course.inject(at, isBrief ? measureRestart(cluster) : until - at, cluster.chooseLeader(), fault, timing);
   }
 
   /** The fault may outlast its round, so that two nodes lag by different amounts. */
   private disturb(length: Duration): void {
     const { cluster, random } = this;
     const lasts = random.between(cluster.hop, Math.floor(this.length * random.pick([0.1, 0.5, 2])) + cluster.hop);
-    cluster.strike(
+    cluster.course.inject(
       cluster.course.now + random.pick([0, random.below(length)]),
       lasts,
       this.drawNode(),

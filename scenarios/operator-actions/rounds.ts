@@ -5,7 +5,7 @@ import type { DesignSurvey } from "../survey/design-survey.ts";
 import { paceOfFailover } from "../survey/pace.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
+import { drawPercent } from "../definition/plan-builder.ts";
 import { anyOf, FROM_NODES, pickTolerated, strike } from "../schedules/schedule.ts";
 
 /** About how many messages and syncs follow each other in an action of several steps. */

@@ -6,7 +6,7 @@ import { SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
 import { defineScenario, hold, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream, ReadTarget, Scenario, WorkloadKind } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
+import { drawPercent } from "../definition/plan-builder.ts";
 import { anyOf, PRIMARY, strike } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 

@@ -5,7 +5,7 @@ import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
 import { ALL_NODES, defineScenario, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
-import { drawPercent } from "../repeated-failovers/course.ts";
+import { drawPercent } from "../definition/plan-builder.ts";
 import { ALL, PRIMARY, strike } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 

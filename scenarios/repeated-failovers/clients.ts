@@ -5,7 +5,8 @@
 
 import { MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
-import { drawPercent, type Course, type Round } from "./course.ts";
+import { drawPercent, type PlanBuilder } from "../definition/plan-builder.ts";
+import type { Course, Round } from "./course.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /**
@@ -24,7 +25,12 @@ type Client = Omit<ClientPlan, "workload">;
  * Each run has only some kinds of clients, because an operation that shows one flaw often repairs the damage of
  * another.
  */
-export function failoverClients(random: RandomStream, workload: WorkloadKind, course: Course): ClientPlan[] {
+export function addFailoverClients(
+  plan: PlanBuilder,
+  random: RandomStream,
+  workload: WorkloadKind,
+  course: Course,
+): void {
   const operations = drawOperations(random, workload);
   const late = course.rounds.flatMap((round, place) =>
     clientsOfOldPrimary(random, operations, round, course.pace).map((client, index) => ({
@@ -35,11 +41,8 @@ export function failoverClients(random: RandomStream, workload: WorkloadKind, co
   );
   // Clients that know which nodes are down or have restarted reach a new primary in its first moments.
   const informed = random.chance(1, 2) && { keepAlive: true, healthChecks: true };
-  return [...steadyClients(random, operations, course), ...late].map((client) => ({
-    ...client,
-    ...informed,
-    workload,
-  }));
+  for (const { steps, ...client } of [...steadyClients(random, operations, course), ...late])
+    plan.addSteps({ ...client, ...informed, workload }, ...steps);
 }
 
 function drawOperations(random: RandomStream, workload: WorkloadKind): Operations {

@@ -1,3 +1,4 @@
+import { drawPercent } from "../definition/plan-builder.ts";
 import { MILLISECOND, type Duration, type RandomStream } from "../kit.ts";
 
 /** One failover: when the primary fails, when it returns, and when the next one fails. */
@@ -10,10 +11,6 @@ export interface Course {
   readonly replicas: number;
   readonly rounds: readonly Round[];
   readonly end: Duration;
-}
-
-export function drawPercent(random: RandomStream, whole: Duration, least: number, most: number): Duration {
-  return Math.floor((whole * random.between(least, most)) / 100);
 }
 
 export function drawCourse(random: RandomStream, pace: Duration): Course {

@@ -1,15 +1,14 @@
 /** Draws the faults of scenario `repeated-failovers`. Outages last for multiples of the design's time to take over. */
 
 import type { Step, Trigger } from "../../runs/faults/trigger.ts";
-import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
+import type { PlanBuilder, Timing } from "../definition/plan-builder.ts";
 import type { DesignSurvey } from "../survey/design-survey.ts";
 import { ALL_NODES, COMMON_FAULTS, DISK_FAULTS, drawFaultOf, MILLISECOND } from "../kit.ts";
-import type { DrawnKind, Duration, Fault, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
-import { anyOf, BETWEEN, FROM_NODES, strike } from "../schedules/schedule.ts";
-import { drawPercent, type Course, type Round } from "./course.ts";
+import type { DrawnKind, Duration, Fault, FaultSubject, RandomStream } from "../kit.ts";
+import { anyOf, BETWEEN, CRASHES, FROM_NODES } from "../schedules/schedule.ts";
+import type { Course, Round } from "./course.ts";
 
 const POWER_LOSS: Fault = { kind: "power-loss" };
-const CRASHES: readonly Fault[] = [{ kind: "kill" }, POWER_LOSS, POWER_LOSS];
 const OUTAGES: readonly Fault[] = [
   ...CRASHES,
   ...(["pause", "pause", "suspend", "clog"] as const).map((kind) => ({ kind })),
@@ -30,24 +29,23 @@ const FURTHER = [
 export class FailoverFaults {
   private readonly random: RandomStream;
   private readonly survey: DesignSurvey;
-  private readonly model: FaultModel;
+  private readonly plan: PlanBuilder;
   private readonly course: Course;
   /**
    * Whether faults wait for a protocol step, as in half of the runs. Such faults hit narrow windows, whereas faults at
    * random times hit states that no step marks.
    */
   private readonly isAimed: boolean;
-  private readonly faults: PlannedFault[] = [];
 
-  constructor(random: RandomStream, survey: DesignSurvey, model: FaultModel, course: Course) {
+  constructor(plan: PlanBuilder, random: RandomStream, survey: DesignSurvey, course: Course) {
     this.random = random;
     this.survey = survey;
-    this.model = model;
+    this.plan = plan;
     this.course = course;
     this.isAimed = random.chance(1, 2);
   }
 
-  draw(): PlannedFault[] {
+  draw(): void {
     const { random } = this;
     const { rounds, end } = this.course;
     // Faults can mask each other, so some runs have only a few.
@@ -57,10 +55,13 @@ export class FailoverFaults {
       for (let further = random.between(0, most); further > 0; further--) this.addFurtherFault(round);
     }
     // Slow disks and links widen the windows between the steps of a protocol.
-    if (random.chance(1, 4)) this.add(0, end, this.someNodes(), { kind: "disk-slow", factor: random.pick([10, 100]) });
-    if (random.chance(1, 6)) this.add(0, end, this.someNodes(), { kind: "slow-link", latency: this.percent(1, 4) });
-    while (random.chance(1, 3)) this.add(0, end, anyOf(random, "node"), drawFaultOf(random, random.pick(LASTING)));
-    return this.faults.sort((a, b) => a.at - b.at);
+    if (random.chance(1, 4))
+      this.plan.inject(0, end, this.someNodes(), { kind: "disk-slow", factor: random.pick([10, 100]) });
+    if (random.chance(1, 6))
+      this.plan.inject(0, end, this.someNodes(), { kind: "slow-link", latency: this.percent(1, 4) });
+    while (random.chance(1, 3))
+      this.plan.inject(0, end, anyOf(random, "node"), drawFaultOf(random, random.pick(LASTING)));
+    this.plan.faults.sort((a, b) => a.at - b.at);
   }
 
   /** Makes the logs differ, and then lets the primary fail. */
@@ -75,13 +76,13 @@ export class FailoverFaults {
     if (random.chance(3, 5)) {
       const early = Math.min(at, random.pick([100 * MILLISECOND, 100 * MILLISECOND, this.percent(100, 300)]));
       const lasts = early + random.pick([10 * MILLISECOND, 10 * MILLISECOND, this.percent(50, 200)]);
-      if (random.chance(1, 2)) this.add(at - early, lasts, { ...lagging, and: primary }, BETWEEN);
-      else this.add(at - early, lasts, lagging, this.oneOf(OUTAGES));
+      if (random.chance(1, 2)) this.plan.inject(at - early, lasts, { ...lagging, and: primary }, BETWEEN);
+      else this.plan.inject(at - early, lasts, lagging, this.plan.pickFault(random, OUTAGES));
     }
     // The primary's last writes reach no other node, or only one.
     if (random.chance(2, 5)) {
       const side = count > 1 && random.chance(1, 2) ? { ...primary, and: anyOf(random, "replica") } : primary;
-      this.add(at - 15 * MILLISECOND, 40 * MILLISECOND, side, FROM_NODES);
+      this.plan.inject(at - 15 * MILLISECOND, 40 * MILLISECOND, side, FROM_NODES);
     }
     const when = random.chance(1, 4) ? this.aim(this.survey.usual) : { duringWrite: random.chance(1, 2) };
     const from = when.trigger === undefined ? at : at - 30 * MILLISECOND;
@@ -89,13 +90,13 @@ export class FailoverFaults {
       // The primary restarts at once. If the replicas that kept up are away, the next majority depends on its disk
       // alone.
       const current = { ...lagging, choice: lagging.choice + count };
-      if (random.chance(2, 3)) this.add(from, back - from, current, this.oneOf(OUTAGES), when);
-      return this.add(from, this.instant(), primary, this.oneOf(CRASHES), when);
+      if (random.chance(2, 3)) this.plan.inject(from, back - from, current, this.plan.pickFault(random, OUTAGES), when);
+      return this.plan.inject(from, this.instant(), primary, this.plan.pickFault(random, CRASHES), when);
     }
-    this.add(from, back - from, primary, this.oneOf(OUTAGES), when);
+    this.plan.inject(from, back - from, primary, this.plan.pickFault(random, OUTAGES), when);
     // All nodes lose power, and the replicas return before the primary, so they must have synced what they
     // acknowledged.
-    if (random.chance(1, 5)) this.add(from, this.instant(), ALL_NODES, POWER_LOSS, when);
+    if (random.chance(1, 5)) this.plan.inject(from, this.instant(), ALL_NODES, POWER_LOSS, when);
   }
 
   private addFurtherFault({ at, back }: Round): void {
@@ -118,16 +119,21 @@ export class FailoverFaults {
       case "overtake": {
         // A node loses its connections, so what it sends next, or sends again, arrives before its earlier packets.
         const [on, until] = [this.primary(), at - random.pick([1, 20]) * MILLISECOND];
-        this.add(until - 50 * MILLISECOND, 50 * MILLISECOND, on, {
+        this.plan.inject(until - 50 * MILLISECOND, 50 * MILLISECOND, on, {
           kind: "late-packets",
           delay: this.percent(30, 500),
         });
-        return this.add(until, MILLISECOND, on, this.oneOf([POWER_LOSS, POWER_LOSS, { kind: "connection-reset" }]));
+        return this.plan.inject(
+          until,
+          MILLISECOND,
+          on,
+          this.plan.pickFault(random, [POWER_LOSS, POWER_LOSS, { kind: "connection-reset" }]),
+        );
       }
       case "clock": {
         // The holder of a lease, or a node that waits for its end, misjudges the time.
         const on = random.pick([this.primary(), anyOf(random, "node")]);
-        return this.add(at - MILLISECOND, back - at, on, drawFaultOf(random, random.pick(CLOCKS)));
+        return this.plan.inject(at - MILLISECOND, back - at, on, drawFaultOf(random, random.pick(CLOCKS)));
       }
       case "return":
         // A node fails while the former primary catches up.
@@ -136,13 +142,16 @@ export class FailoverFaults {
         // After a kill, a node reads what it never synced, and may rely on it until the power fails.
         const [on, from] = [this.someNodes(), at - 60 * MILLISECOND];
         const moment = { kind: "write-ends", nth: random.between(1, 4) } as const;
-        this.add(from, MILLISECOND, on, { kind: "kill" }, { moment });
-        return this.add(at + this.percent(5, 150), this.instant(), on, POWER_LOSS);
+        this.plan.inject(from, MILLISECOND, on, { kind: "kill" }, { moment });
+        return this.plan.inject(at + this.percent(5, 150), this.instant(), on, POWER_LOSS);
       }
       case "any": {
-        const fault = this.oneOf(ANY_KIND.map((kind) => drawFaultOf(random, kind)));
+        const fault = this.plan.pickFault(
+          random,
+          ANY_KIND.map((kind) => drawFaultOf(random, kind)),
+        );
         const on = random.pick([this.primary(), anyOf(random, "node")]);
-        return this.add(at + this.percent(-100, 200), this.percent(50, 300), on, fault);
+        return this.plan.inject(at + this.percent(-100, 200), this.percent(50, 300), on, fault);
       }
     }
   }
@@ -153,12 +162,13 @@ export class FailoverFaults {
     const when = this.aim(steps);
     const from = when.trigger === undefined ? at + unaimedDelay : at;
     const victim = random.pick(["node", "node", "both", "primary", "primary", "all"] as const);
-    if (victim === "all") return this.add(from, this.instant(), ALL_NODES, POWER_LOSS, when);
-    if (victim !== "node") this.add(from, this.percent(120, 250), this.primary(), this.oneOf(OUTAGES), when);
+    if (victim === "all") return this.plan.inject(from, this.instant(), ALL_NODES, POWER_LOSS, when);
+    if (victim !== "node")
+      this.plan.inject(from, this.percent(120, 250), this.primary(), this.plan.pickFault(random, OUTAGES), when);
     if (victim === "primary") return;
     const there = when.trigger && { trigger: { ...when.trigger, there: true } };
     const [lasts, faults] = random.chance(1, 2) ? [this.instant(), CRASHES] : [this.percent(20, 250), OUTAGES];
-    this.add(from, lasts, anyOf(random, "node"), this.oneOf(faults), there);
+    this.plan.inject(from, lasts, anyOf(random, "node"), this.plan.pickFault(random, faults), there);
   }
 
   /**
@@ -170,12 +180,12 @@ export class FailoverFaults {
     const messages = steps.filter((step) => "message" in step);
     if (messages.length === 0) return [];
     const [{ message }, only] = [this.random.pick(messages), this.random.pick(["sent", "received"] as const)];
-    this.add(at, this.percent(130, 400), on, { kind: "held-messages", message, only });
+    this.plan.inject(at, this.percent(130, 400), on, { kind: "held-messages", message, only });
     return [{ message, edge: "sent" }];
   }
 
   /** In an aimed run, lets a fault wait for one of some steps. */
-  private aim(steps: readonly Step[]): Partial<PlannedFault> {
+  private aim(steps: readonly Step[]): Timing {
     const { random } = this;
     if (!this.isAimed || steps.length === 0) return {};
     // The sort of step is drawn first, or the many disk calls of a restart would crowd out the few messages of an
@@ -188,16 +198,6 @@ export class FailoverFaults {
       by: ALL_NODES,
     };
     return { trigger };
-  }
-
-  private add(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault, when?: Partial<PlannedFault>): void {
-    this.faults.push({ ...strike(Math.max(0, at), lasts, on, fault), ...when });
-  }
-
-  /** Prefers the faults that the design tolerates, because the run withholds all others. */
-  private oneOf(faults: readonly Fault[]): Fault {
-    const tolerated = faults.filter(({ kind }) => toleratesKind(this.model, kind));
-    return this.random.pick(tolerated.length > 0 ? tolerated : faults);
   }
 
   /**
@@ -213,7 +213,7 @@ export class FailoverFaults {
   }
 
   private percent(least: number, most: number): Duration {
-    return drawPercent(this.random, this.course.pace, least, most);
+    return this.plan.drawPercent(this.random, least, most);
   }
 
   private instant(): Duration {

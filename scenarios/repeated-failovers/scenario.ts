@@ -1,10 +1,9 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
+import { PlanBuilder, surveyedCluster } from "../definition/plan-builder.ts";
 import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
 import { paceOfFailover } from "../survey/pace.ts";
 import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario, holdEverywhere } from "../kit.ts";
-import { failoverClients } from "./clients.ts";
+import { addFailoverClients } from "./clients.ts";
 import { FailoverFaults } from "./faults.ts";
 import { drawCourse } from "./course.ts";
 
@@ -30,22 +29,17 @@ export function repeatedFailoversOf(design: SurveyedDesign, survey: DesignSurvey
       const pace = survey.movesPrimary ? takeover : limits.pick([takeover, takeover, 50 * MILLISECOND, SECOND]);
       const course = drawCourse(random("course"), pace);
       const workload = others.length > 0 && limits.chance(1, 3) ? limits.pick(others) : mainWorkload;
-      const after = course.end + pace;
+      const plan = new PlanBuilder(design, pace);
+      addFailoverClients(plan, random("clients"), workload, course);
+      new FailoverFaults(plan, random("faults"), survey, course).draw();
       const drawn = drawCluster(limits);
-      return {
+      const engine = limits.chance(1, 4) ? drawn.cluster.engine : {};
+      return plan.build({
         ...drawn,
-        cluster: {
-          replicas: course.replicas,
-          engine: limits.chance(1, 4) ? drawn.cluster.engine : {},
-          settings: { ...SURVEYED.settings, ...(limits.chance(1, 3) && SHORT_LOGS) },
-        },
-        clients: failoverClients(random("clients"), workload, course),
-        faults: new FailoverFaults(random("faults"), survey, design.faultModel, course).draw(),
+        ...surveyedCluster(course.replicas, { engine, settings: limits.chance(1, 3) ? SHORT_LOGS : {} }),
         priorities: limits.chance(1, 5),
-        onCall: SURVEYED.onCall,
-        healing: { after, core: limits.choice() },
-        limit: after + DEFAULT_LIMIT,
-      };
+        healing: { after: course.end + pace, core: limits.choice() },
+      });
     },
   });
 }

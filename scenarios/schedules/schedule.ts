@@ -1,5 +1,6 @@
 import type { ClientPlan, ClusterConfig, ClusterSettings, Duration, RandomStream } from "../kit.ts";
 import type { Fault, FaultSubject, PlannedFault } from "../../runs/faults/fault.ts";
+import type { Step } from "../../runs/faults/trigger.ts";
 import { toleratesKind, type FaultModel } from "../../topologies/definition/fault-model.ts";
 
 /** A rate per million at which a fault affects every message or call. */
@@ -41,6 +42,16 @@ export type Schedule = (random: RandomStream, stage: ScheduleContext) => Schedul
 
 export const PRIMARY: FaultSubject = { role: "primary", choice: 0 };
 
+export const KILL: Fault = { kind: "kill" };
+/** Leaves a node only what it has synced. */
+export const POWER_LOSS: Fault = { kind: "power-loss", keeps: "nothing" };
+/** A power loss that keeps a part of what was not synced leaves other states than one that keeps nothing. */
+export const CRASHES: readonly Fault[] = [{ kind: "power-loss" }, POWER_LOSS, KILL];
+export const SYNCED: Step = { call: "fsync", edge: "ends" };
+/** While a sync is under way, a crash decides whether it takes effect. Right after it, the node relies on it. */
+export const SYNCS: readonly Step[] = [{ call: "fsync", edge: "begins" }, SYNCED];
+export const RESET: Fault = { kind: "connection-reset" };
+
 /** Cuts a host off from the other nodes. Clients still reach it. */
 export const FROM_NODES: Fault = { kind: "partition", shape: "from-nodes" };
 /** Cuts only the links between the hosts that the fault strikes. */
@@ -72,6 +83,30 @@ export function pickTolerated<Choice extends Fault | { readonly fault: Fault }>(
     toleratesKind(model, "kind" in choice ? choice.kind : choice.fault.kind),
   );
   return tolerated.length === 0 ? undefined : random.pick(tolerated);
+}
+
+/** Each rate is in percent of the messages. */
+export interface MessageRates {
+  readonly lost?: number;
+  readonly late?: number;
+  readonly repeated?: number;
+  readonly maxDelay?: Duration;
+}
+
+/** Returns the fault that loses, delays and repeats messages. @param message their kind; default all */
+export function disturbMessages(
+  { lost, late, repeated, maxDelay }: MessageRates,
+  message?: string,
+): Extract<Fault, { kind: "unreliable-messages" }> {
+  const percent = ALWAYS / 100;
+  return {
+    kind: "unreliable-messages",
+    ...(message !== undefined && { message }),
+    ...(lost !== undefined && { lost: lost * percent }),
+    ...(late !== undefined && { late: late * percent }),
+    ...(repeated !== undefined && { repeated: repeated * percent }),
+    ...(maxDelay !== undefined && { maxDelay }),
+  };
 }
 
 /** Draws a fault after which the other nodes hear nothing from a node. */

@@ -13,7 +13,7 @@ import { HAZARD_HUNTS } from "../hazards/all.ts";
 import { suiteCases } from "./kept-cases.ts";
 import { RESENT_SCENARIOS } from "../failures/resent.ts";
 import type { Scenario } from "../../runs/scenario.ts";
-import { CAREFUL_MODES, sweepSuite } from "../sweep/suite.ts";
+import { CAREFUL_MODES, sweepSuite } from "./sweep-suite.ts";
 import { shardBalance } from "../sharded/shard-balance.ts";
 import { shardLoads } from "../sharded/shard-load.ts";
 import { ablation, ablationTable } from "../shared-disk/ablation.ts";
@@ -65,6 +65,7 @@ const ci: Suite = {
     { scenario: "hard-failover", seeds: 3, ownSeeds: 20 },
     { scenario: "repeated-failovers", seeds: 2, ownSeeds: 100 },
     { scenario: "interrupted-reactions", seeds: 2, ownSeeds: 20 },
+    { scenario: "overlapping-faults", seeds: 2, ownSeeds: 40 },
     { scenario: "storage-faults", seeds: 2, ownSeeds: 20 },
     { scenario: "tolerated-faults", seeds: 3, ownSeeds: 10 },
     { scenario: "busy-clients", seeds: 1, ownSeeds: 5 },

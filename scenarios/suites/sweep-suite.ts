@@ -1,7 +1,7 @@
 import type { Suite } from "../../runs/suite.ts";
 import { modeOf } from "../../topologies/definition/family.ts";
-import { careful } from "../suites/careful-suite.ts";
-import { SWEEP } from "./sweep.ts";
+import { careful } from "./careful-suite.ts";
+import { SWEEP } from "../procedures/sweep.ts";
 
 export const CAREFUL_MODES: readonly string[] = [
   ...new Set(careful.entries.flatMap(({ topologies = [] }) => topologies.map(modeOf))),

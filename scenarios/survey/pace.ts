@@ -4,11 +4,17 @@ import { MILLISECOND, type Duration } from "../kit.ts";
 import type { StorageSurvey } from "../storage-faults/survey.ts";
 
 const SHORTEST_TAKEOVER: Duration = 300 * MILLISECOND;
+const MIN_MOMENT: Duration = 30 * MILLISECOND;
 const MIN_PATIENCE: Duration = 50 * MILLISECOND;
 
 /** Returns the time that scenarios allow for a failover of the design. */
 export function paceOfFailover({ takeover = 0 }: { readonly takeover: Duration | undefined }): Duration {
   return Math.max(takeover, SHORTEST_TAKEOVER);
+}
+
+/** Returns a time that is short against a failover, but long enough for a few operations or a restart. */
+export function measureMoment({ writeTime, downtime }: StorageSurvey): Duration {
+  return Math.max(MIN_MOMENT, 8 * writeTime, downtime);
 }
 
 /**

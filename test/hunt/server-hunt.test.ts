@@ -30,7 +30,7 @@ import { pattern, saying } from "../support/saying.ts";
 const createStore = (save = SAVE.synchronous) => checkedTopology("store", designOf(storeSource({ save })));
 const runSerial: ReturnType<typeof runOnThisThread> = (...given) => runOnThisThread(createStore())(...given);
 let surveyed: ReturnType<typeof runSerial> | undefined;
-const surveySerial = () => (surveyed ??= runSerial(calmPlan(createStore()), undefined, { surveys: true }));
+const surveySerial = () => (surveyed ??= runSerial(calmPlan(createStore()), undefined, { surveys: "basic" }));
 
 let crashed: ReturnType<typeof runSerial> | undefined;
 

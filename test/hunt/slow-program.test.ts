@@ -108,7 +108,7 @@ test.each([
       return Object.assign(run, { startNode });
     };
     const design = { ...slow, wasiProgram: { ...slow.wasiProgram, open } };
-    const { survey } = await runOnThisThread(design)(calmPlan(design), undefined, { surveys: true });
+    const { survey } = await runOnThisThread(design)(calmPlan(design), undefined, { surveys: "basic" });
     expect(starts).toBe(wanted);
     expect(survey.usual.some((step) => "message" in step)).toBe(true);
     expect(survey.rare).toContainEqual({ call: "pread", edge: "ends" });

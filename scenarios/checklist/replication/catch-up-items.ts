@@ -4,21 +4,12 @@ import { ANY_MESSAGE, type CallStep, type Step, type Trigger } from "../../../ru
 import { chooseSmallestSettings } from "../../../runs/plans/drawn-settings.ts";
 import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import { SECOND, type Duration, type Fault, type FaultSubject } from "../../kit.ts";
-import { PRIMARY } from "../../schedules/schedule.ts";
-import { toleratesOnAll, type Timing } from "../course.ts";
+import { KILL, POWER_LOSS, PRIMARY, RESET } from "../../schedules/schedule.ts";
+import { toleratesOnAll } from "../course.ts";
+import type { Timing } from "../../definition/plan-builder.ts";
 import type { Item, Subject } from "../item.ts";
 import { LONG_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
-import {
-  chooseAbsence,
-  KILL,
-  KILLED,
-  measureRestart,
-  POWER_LOSS,
-  RESET,
-  RESTARTED,
-  slowSyncs,
-  type Failure,
-} from "./failures.ts";
+import { chooseAbsence, KILLED, measureRestart, RESTARTED, slowSyncs, type Failure } from "./failures.ts";
 import { findTakeover, listMembers, pickInTurn, type Member } from "./members.ts";
 import { relyOn } from "./reliance.ts";
 import { packRounds, type Round } from "./rounds.ts";
@@ -194,9 +185,9 @@ function catchUpWithSuccessor(takeover: Step, point: StoringPoint): Round {
     for (const { subject } of staying) RESTARTED.strike(cluster, subject, lasts);
     const isElected = cluster.slowLinks(from, until, { trigger: { step: takeover, nth: 1, by: course.stores }, until });
     const timing: Timing = { trigger: { ...point, by: replica.subject }, until, afterPrevious: isElected };
-    cluster.strike(from, measureRestart(cluster), replica.subject, KILL, timing);
+    cluster.course.inject(from, measureRestart(cluster), replica.subject, KILL, timing);
     for (const { subject } of staying)
-      cluster.strike(from, 2 * lasts, subject, KILL, { until: until + lasts, afterPrevious: true });
+      cluster.course.inject(from, 2 * lasts, subject, KILL, { until: until + lasts, afterPrevious: true });
     course.now = until + cluster.failovers(2);
     cluster.readBack([replica], cluster.changesOfRound);
     course.now = until + lasts;
@@ -230,11 +221,11 @@ function watchReturn(cluster: ClusterCourse, replica: Member, source: Member, in
     // Slower syncs would look like a failure to the other nodes.
     const slowDisk = slowSyncs(cluster.failovers(0.1));
     if (isSlow)
-      cluster.strike(from, cluster.failovers(1), replica.subject, slowDisk, { until, afterPrevious: isSlowed });
+      cluster.course.inject(from, cluster.failovers(1), replica.subject, slowDisk, { until, afterPrevious: isSlowed });
     const delay = isSlow && { delay: cluster.failovers(0.4) };
     const timing: Timing = { trigger: { ...point, by: replica.subject, ...delay }, until, afterPrevious: isSlowed };
-    cluster.strike(from, lasts, first as FaultSubject, fault, timing);
-    for (const on of further) cluster.strike(from, lasts, on, fault, { until, afterPrevious: true });
+    cluster.course.inject(from, lasts, first as FaultSubject, fault, timing);
+    for (const on of further) cluster.course.inject(from, lasts, on, fault, { until, afterPrevious: true });
     if (victim !== "replica") watchers.readBack(from + cluster.failovers(isSlow ? 2.5 : 1.75), [replica], missed);
   }
   // Most servers begin at once or with the next heartbeat, so the pauses grow.

@@ -27,7 +27,7 @@ function skewClock(microseconds: number): Round {
     const node = cluster.chooseLeader();
     cluster.beginRound();
     takeTurns();
-    cluster.strike(course.now, cluster.failovers(1 + LONG_OUTAGE), node, { kind: "clock-skew", microseconds });
+    cluster.course.inject(course.now, cluster.failovers(1 + LONG_OUTAGE), node, { kind: "clock-skew", microseconds });
     course.now += cluster.hop;
     takeTurns();
     chooseAbsence(subject)?.strike(cluster, node, cluster.failovers(LONG_OUTAGE));

@@ -2,9 +2,10 @@
 
 import { chooseSmallestSettings } from "../../../runs/plans/drawn-settings.ts";
 import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
-import { SECOND, type Duration, type Fault, type FaultSubject } from "../../kit.ts";
+import { SECOND, type Duration, type FaultSubject } from "../../kit.ts";
 import { PRIMARY } from "../../schedules/schedule.ts";
-import type { Course, KeyRead, Timing } from "../course.ts";
+import type { Course, KeyRead } from "../course.ts";
+import type { Timing } from "../../definition/plan-builder.ts";
 import type { Subject } from "../item.ts";
 import type { WatchedChange } from "./changes.ts";
 import {
@@ -56,7 +57,7 @@ export class ClusterCourse implements Members {
     this.leadership = findLeadership(subject);
     this.watchers = new Watchers(course, replicas);
     // Unless the survey has seen a takeover, it may have measured no failover. The usual timeout of a call stands in.
-    this.pace = this.seesTakeovers ? course.failover : Math.max(course.failover, SECOND);
+    this.pace = this.seesTakeovers ? course.pace : Math.max(course.pace, SECOND);
     this.hop = Math.max(course.period, Math.floor(this.pace / HOPS_PER_FAILOVER));
     this.approach = HOPS_OF_APPROACH * this.hop;
     this.turn = course.random.below(replicas.length);
@@ -104,18 +105,10 @@ export class ClusterCourse implements Members {
     return this.replicas.filter((other) => other !== member);
   }
 
-  strike(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault, timing: Timing = {}): void {
-    const { course } = this;
-    const { now } = course;
-    course.now = at;
-    course.strikeOn(on, fault, lasts, timing);
-    course.now = now;
-  }
-
   /** Returns whether the design tolerates slow links. */
   slowLinks(from: Duration, until: Duration, timing?: Timing): boolean {
     if (!toleratesKind(this.subject.design.faultModel, "slow-link")) return false;
-    this.strike(
+    this.course.inject(
       from,
       until - from,
       this.course.stores,

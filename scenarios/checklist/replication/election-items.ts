@@ -7,10 +7,12 @@ import type { Step } from "../../../runs/faults/trigger.ts";
 import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault } from "../../kit.ts";
 import { BETWEEN, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
-import { toleratesOnAll, type Timing } from "../course.ts";
+import { toleratesOnAll } from "../course.ts";
+import type { Timing } from "../../definition/plan-builder.ts";
 import type { Item, Subject } from "../item.ts";
 import { LONG_OUTAGE, SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
-import { KILL, measureRestart, POWER_LOSS } from "./failures.ts";
+import { measureRestart } from "./failures.ts";
+import { KILL, POWER_LOSS } from "../../schedules/schedule.ts";
 import { findLeadership, findTakeover, listMembers, type Member } from "./members.ts";
 import { relyOn } from "./reliance.ts";
 import { packRounds, type Round } from "./rounds.ts";
@@ -66,13 +68,13 @@ function restartVoter(promotion: Step, place: number, crash: Fault): Round {
     cluster.beginRound();
     const [from, until] = [course.now, course.now + lasts];
     separate(cluster, candidates, lasts);
-    for (const { subject } of candidates) cluster.strike(from, measureRestart(cluster), subject, crash);
+    for (const { subject } of candidates) cluster.course.inject(from, measureRestart(cluster), subject, crash);
     // The voter starts last, so that it is not the first to stand itself.
-    cluster.strike(from, cluster.failovers(0.5), voter.subject, crash);
+    cluster.course.inject(from, cluster.failovers(0.5), voter.subject, crash);
     cluster.slowLinks(from, until);
     const takeover = awaitTakeover(cluster, promotion, 1, until);
-    cluster.strike(from, cluster.failovers(1), PRIMARY, FROM_NODES, takeover);
-    cluster.strike(from, measureRestart(cluster), voter.subject, crash, { afterPrevious: true, until });
+    cluster.course.inject(from, cluster.failovers(1), PRIMARY, FROM_NODES, takeover);
+    cluster.course.inject(from, measureRestart(cluster), voter.subject, crash, { afterPrevious: true, until });
     watchers.meetSuccessors(from, until, 2);
     watchers.probe(from + cluster.failovers(LONG_OUTAGE));
     course.now = until;
@@ -99,12 +101,12 @@ function restartBetweenRivals(place: number, crash: Fault): Round {
     separate(cluster, others, lasts);
     cluster.slowLinks(from, from + lasts);
     // A node that the voter has refused at first has asked again by then.
-    cluster.strike(from + approach, measureRestart(cluster), voter.subject, crash);
+    cluster.course.inject(from + approach, measureRestart(cluster), voter.subject, crash);
     const wait = approach + measureRestart(cluster) + subject.storage.restartTime + 2 * hop;
     for (const [turn, rival] of [others[0] as Member, others.at(-1) as Member].entries()) {
       watchers.change(from + 1 + turn * hop, rival, createRival());
       if (toleratesOnAll(subject.design, "disk-stall"))
-        cluster.strike(from, wait + Math.floor((turn * approach) / 2), rival.subject, { kind: "disk-stall" });
+        cluster.course.inject(from, wait + Math.floor((turn * approach) / 2), rival.subject, { kind: "disk-stall" });
     }
     course.now += lasts;
     cluster.endRound();
@@ -116,7 +118,7 @@ function separate(cluster: ClusterCourse, candidates: readonly Member[], lasts: 
   const half = Math.ceil(candidates.length / 2);
   for (const { subject: one } of candidates.slice(0, half))
     for (const { subject: and } of candidates.slice(half))
-      cluster.strike(cluster.course.now, lasts, { ...one, and }, BETWEEN);
+      cluster.course.inject(cluster.course.now, lasts, { ...one, and }, BETWEEN);
 }
 
 /** Each leader takes a change and fails, and its predecessor returns in time for the next election. */
@@ -128,9 +130,10 @@ function interruptSuccessors(promotion: Step, fault: Fault, hops: number): Round
     const [from, until] = [course.now, course.now + (SUCCESSORS + 2) * cluster.failovers(2)];
     cluster.slowLinks(from - cluster.approach, until);
     watchers.changeUntil(from, hop);
-    for (const time of FAILURES_OF_LEADERS) cluster.strike(from + cluster.failovers(time), lasts, PRIMARY, fault);
+    for (const time of FAILURES_OF_LEADERS)
+      cluster.course.inject(from + cluster.failovers(time), lasts, PRIMARY, fault);
     for (let nth = 1; nth <= SUCCESSORS; nth++)
-      cluster.strike(
+      cluster.course.inject(
         from,
         lasts,
         PRIMARY,

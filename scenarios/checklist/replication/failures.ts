@@ -4,7 +4,7 @@ import { MICROSECOND } from "../../../host/time.ts";
 import { findRarestNeed, needOfKind, type Need } from "../../../runs/faults/needs.ts";
 import { toleratesKind, type FaultKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
-import { BETWEEN, FROM_NODES } from "../../schedules/schedule.ts";
+import { BETWEEN, FROM_NODES, KILL, POWER_LOSS, RESET } from "../../schedules/schedule.ts";
 import type { Subject } from "../item.ts";
 import type { ClusterCourse } from "./cluster-course.ts";
 
@@ -14,16 +14,16 @@ export interface Failure {
   readonly strike: (cluster: ClusterCourse, on: FaultSubject, lasts: Duration) => void;
 }
 
-export const KILL: Fault = { kind: "kill" };
-export const POWER_LOSS: Fault = { kind: "power-loss", keeps: "nothing" };
-export const RESET: Fault = { kind: "connection-reset" };
 const HOUR_IN_MICROSECONDS = 3_600_000_000;
 /** No sync of the items' disks takes less time. */
 const FASTEST_SYNC: Duration = 15 * MICROSECOND;
 const MAX_SLOWDOWN = 1_000_000;
 
 function failBy(fault: Fault): Failure {
-  return { kinds: [fault.kind], strike: (cluster, on, lasts) => cluster.strike(cluster.course.now, lasts, on, fault) };
+  return {
+    kinds: [fault.kind],
+    strike: (cluster, on, lasts) => cluster.course.inject(cluster.course.now, lasts, on, fault),
+  };
 }
 
 function combine(...failures: readonly Failure[]): Failure {
@@ -67,7 +67,7 @@ export const CONNECTIONS_BREAK: Failure = {
 /** What the node has sent meanwhile never arrives, but it keeps its memory. */
 export const DISCONNECTED = combine(CUT_OFF, {
   kinds: [RESET.kind],
-  strike: (cluster, on, lasts) => cluster.strike(cluster.course.now + lasts - 1, 0, on, RESET),
+  strike: (cluster, on, lasts) => cluster.course.inject(cluster.course.now + lasts - 1, 0, on, RESET),
 });
 
 /** A lease that goes by the wall clock does not end. */
@@ -81,7 +81,7 @@ export const HEARD_LATE: Failure = {
   kinds: ["slow-link"],
   strike(cluster, on, lasts) {
     const latency = Math.floor((2 * lasts) / 3);
-    cluster.strike(cluster.course.now, latency, on, { kind: "slow-link", latency, to: "servers" });
+    cluster.course.inject(cluster.course.now, latency, on, { kind: "slow-link", latency, to: "servers" });
   },
 };
 
@@ -94,9 +94,9 @@ export const ANSWERED_LATE: Failure = {
       ({ edge, phase, role }) => edge === "delivered" && phase === "work" && role !== "replica",
     );
     for (const { message } of answers)
-      cluster.strike(course.now - approach, lasts, on, { kind: "held-messages", message, only: "received" });
+      cluster.course.inject(course.now - approach, lasts, on, { kind: "held-messages", message, only: "received" });
     // A partition of only this direction would also cut the node off from its clients.
-    cluster.strike(course.now, lasts, on, { kind: "slow-link", latency: lasts, to: "servers" });
+    cluster.course.inject(course.now, lasts, on, { kind: "slow-link", latency: lasts, to: "servers" });
   },
 };
 
@@ -105,8 +105,8 @@ export const CUT_OFF_THEN_KILLED: Failure = {
   kinds: ["partition", "kill"],
   strike(cluster, on, lasts) {
     const delay = cluster.failovers(0.2);
-    cluster.strike(cluster.course.now, delay + 1, on, FROM_NODES);
-    cluster.strike(cluster.course.now + delay, lasts - delay, on, KILL);
+    cluster.course.inject(cluster.course.now, delay + 1, on, FROM_NODES);
+    cluster.course.inject(cluster.course.now + delay, lasts - delay, on, KILL);
   },
 };
 
@@ -114,7 +114,7 @@ export const CUT_OFF_THEN_KILLED: Failure = {
 export const RESTARTED_WHILE_CUT_OFF = combine(CUT_OFF, {
   kinds: ["kill"],
   strike: (cluster, on) =>
-    cluster.strike(cluster.course.now + cluster.failovers(0.2), measureRestart(cluster), on, KILL),
+    cluster.course.inject(cluster.course.now + cluster.failovers(0.2), measureRestart(cluster), on, KILL),
 });
 
 /**
@@ -125,8 +125,8 @@ export const POWER_LOST_BEFORE_SYNC: Failure = {
   kinds: ["disk-slow", "power-loss"],
   strike(cluster, on, lasts) {
     const { course, approach } = cluster;
-    cluster.strike(course.now - approach, approach + 1, on, slowSyncs(approach));
-    cluster.strike(course.now, lasts, on, POWER_LOSS);
+    cluster.course.inject(course.now - approach, approach + 1, on, slowSyncs(approach));
+    cluster.course.inject(course.now, lasts, on, POWER_LOSS);
   },
 };
 export const RESTARTED_BEFORE_SYNC = shorten(POWER_LOST_BEFORE_SYNC);
@@ -135,7 +135,7 @@ export const RESTARTED_BEFORE_SYNC = shorten(POWER_LOST_BEFORE_SYNC);
 export function cutLinkTo(other: FaultSubject): Failure {
   return {
     kinds: ["partition"],
-    strike: (cluster, on, lasts) => cluster.strike(cluster.course.now, lasts, { ...on, and: other }, BETWEEN),
+    strike: (cluster, on, lasts) => cluster.course.inject(cluster.course.now, lasts, { ...on, and: other }, BETWEEN),
   };
 }
 

@@ -2,20 +2,10 @@
 
 import { toleratesKind, type FaultKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
-import { ALL, ALWAYS, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
+import { ALL, ALWAYS, FROM_NODES, KILL, POWER_LOSS, PRIMARY, RESET } from "../../schedules/schedule.ts";
 import type { Item, Subject } from "../item.ts";
 import { SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
-import {
-  chooseAbsence,
-  CUT_OFF,
-  CUT_OFF_THEN_KILLED,
-  keepTolerated,
-  KILL,
-  KILLED,
-  measureRestart,
-  POWER_LOSS,
-  RESET,
-} from "./failures.ts";
+import { chooseAbsence, CUT_OFF, CUT_OFF_THEN_KILLED, keepTolerated, KILLED, measureRestart } from "./failures.ts";
 import type { MessagePoint } from "./message-points.ts";
 import { packRounds, type Round } from "./rounds.ts";
 
@@ -111,7 +101,7 @@ function failAtStep(edge: Mishap["edge"], fault: Fault, measure: (cluster: Clust
       // A receiver that is still connected for a moment has acted on the message, but its answer has not arrived.
       const delay = fault === RESET && { delay: Math.floor(cluster.hop / 2) };
       const trigger = { step: { message, edge }, nth, by, there: true, ...delay };
-      cluster.strike(from, measure(cluster), by, fault, { trigger, until: until + measure(cluster) });
+      cluster.course.inject(from, measure(cluster), by, fault, { trigger, until: until + measure(cluster) });
     },
   };
 }
@@ -124,7 +114,7 @@ function disturb(kinds: readonly FaultKind[], chooseRates: (cluster: ClusterCour
     kinds,
     strike(cluster, { message }, { from, until }) {
       const fault: Fault = { kind: "unreliable-messages", message, ...chooseRates(cluster) };
-      cluster.strike(from, until - from, cluster.course.stores, fault);
+      cluster.course.inject(from, until - from, cluster.course.stores, fault);
     },
   };
 }
@@ -137,7 +127,7 @@ function repeatDatagrams(measureDelay: (cluster: ClusterCourse) => Duration): Ro
     const from = course.now;
     const lasts = cluster.failovers(1);
     const maxDelay = measureDelay(cluster);
-    cluster.strike(from, lasts, course.stores, { kind: "unreliable-messages", repeated: ALWAYS, maxDelay });
+    cluster.course.inject(from, lasts, course.stores, { kind: "unreliable-messages", repeated: ALWAYS, maxDelay });
     for (const member of replicas) watchers.change(from + 1, member, watchers.changes.createUnrepeatable());
     for (const part of [0, 0.2, 0.4]) watchers.compete(from + 1 + cluster.failovers(part), 2 * hop);
     course.now = from + lasts + maxDelay;

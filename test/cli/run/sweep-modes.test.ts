@@ -6,7 +6,8 @@ import { sweepModes } from "../../../cli/run/sweep-modes.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
 import type { Suite } from "../../../runs/suite.ts";
 import { suites } from "../../../scenarios/suites/suites.ts";
-import { CAREFUL_MODES } from "../../../scenarios/sweep/suite.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { CAREFUL_MODES } from "../../../scenarios/suites/sweep-suite.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { bundled, faultline } from "../support/faultline.ts";
 
@@ -42,12 +43,12 @@ test(
       expect.arrayContaining(["read", "write", "write: ok", "{key,value,version}", "{key,value,version}: reply"]),
     );
     expect(out).toMatch(
-      pattern`${saying("tested-title-held")} +7 +${saying("tested-held", { all: 7, names: "read, " })}`,
+      pattern`${saying("tested-title-held")} +8 +${saying("tested-held", { all: 8, names: "delete, " })}`,
     );
     const part = await swept(design, " --seeds 1");
     expect(part.messages.filter(({ held }) => held > 0)).toHaveLength(1);
     expect(part.out).toMatch(
-      pattern`${saying("tested-title-not-held")} +\d +${saying("tested-not-held", { all: /\d/, names: "read, " })}`,
+      pattern`${saying("tested-title-not-held")} +\d +${saying("tested-not-held", { all: /\d/, names: "delete, " })}`,
     );
   },
 );
@@ -78,5 +79,5 @@ test("suite nightly sweeps every careful mode, and begins without a survey", asy
   const modes = await sweepModes(suites.get("nightly") as Suite, []);
   expect(modes.map(({ topology }) => topology)).toEqual(CAREFUL_MODES);
   expect(CAREFUL_MODES).toEqual(expect.arrayContaining(["single", "raft:lease", "sharded:wal-stream"]));
-  for (const { scenario } of modes) expect(scenario).toHaveProperty("pass", undefined);
+  for (const { scenario } of modes) expect(scenario).toBe(scenarios.get("sweep"));
 });

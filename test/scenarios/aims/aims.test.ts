@@ -27,6 +27,8 @@ const UNDIRECTED: ReadonlySet<string> = new Set([
   "calm-steps",
   "repeated-failovers",
   "dense-faults",
+  "overlapping-faults",
+  "broken-procedures",
   "competing-operations",
   "interrupted-reactions",
   "operator-actions",

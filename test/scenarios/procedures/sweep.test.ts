@@ -6,7 +6,9 @@ import { conclusionOf } from "../../../runs/results/gaps.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn, type RunReport } from "../../../runs/run.ts";
-import { Sweep } from "../../../scenarios/sweep/sweep.ts";
+import { scenarios } from "../../../scenarios/catalogue.ts";
+import { fitScenario } from "../../../scenarios/fitted.ts";
+import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
 import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import type { OperatorAction, Topology } from "../../../topologies/definition/topology.ts";
@@ -27,7 +29,7 @@ function designWith(rest: Partial<Topology>): Topology {
 }
 
 async function plansOf(design: Topology): Promise<Plan[]> {
-  const sweep = await new Sweep(design).survey({ drain });
+  const sweep = await fitScenario(scenarios.get("sweep"), design, (depth) => surveyDesign(design, { drain }, depth));
   return Array.from({ length: sweep.pass ?? 0 }, (_, index) => parsePlan(drawPlan(sweep, design.id, index + 1)));
 }
 
@@ -55,7 +57,7 @@ test(
     const design = designWith({});
     for (const plan of await plansOf(design)) {
       const { faults, tested } = await run(design, plan);
-      const { fate, strike } = faults.at(-1) ?? {};
+      const { fate, strike } = faults.find(({ planned }) => planned.fault.kind === "held-messages") ?? {};
       expect([pairOf(plan), fate]).toEqual([pairOf(plan), "fired"]);
       expect((strike?.to ?? 0) - (strike?.from ?? 0)).toBeGreaterThan(2 * SECOND);
       expect(tested.messages?.filter(({ held }) => held > 0)).toHaveLength(1);
@@ -78,6 +80,5 @@ test("a design that goes wrong without a hold gets a run that shows it", async (
     operations: ["read", "write"],
   });
   const [first] = await plansOf(forgetful);
-  expect(first?.faults).toEqual([]);
   expect((await run(forgetful, first as Plan)).verdict).toBe("violated");
 });
