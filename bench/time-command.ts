@@ -1,11 +1,13 @@
 import { spawnSync } from "node:child_process";
 import { resolve } from "node:path";
 
-/** When a command is interrupted. By default, it runs to its end. */
+/** When a command is interrupted, and what it may reuse. By default, it runs to its end. */
 interface CommandLimits {
   readonly maxSeconds?: number | undefined;
   /** An empty folder, into which the command writes once it has what the benchmark waits for. */
   readonly untilFolder?: string | undefined;
+  /** Whether the command may reuse earlier results. Default false, because a cached survey would distort the time. */
+  readonly usesCache?: boolean;
 }
 
 /**
@@ -38,7 +40,7 @@ interface TimedCommand {
   readonly seconds: number;
 }
 
-/** Runs the command line of the checkout at `root` in a new process. A cached survey would distort the time. */
+/** Runs the command line of the checkout at `root` in a new process. */
 export function timeCommand(
   root: string,
   words: readonly string[],
@@ -48,7 +50,12 @@ export function timeCommand(
   const command = ["--import", watchTime(limits), resolve(root, "cli/faultline.js"), ...words];
   const { status, stdout, stderr, output } = spawnSync(process.execPath, command, {
     cwd,
-    env: { ...process.env, LC_ALL: "C", FAULTLINE_HUNT_PAGE: "off", FAULTLINE_CACHE: "off" },
+    env: {
+      ...process.env,
+      LC_ALL: "C",
+      FAULTLINE_HUNT_PAGE: "off",
+      FAULTLINE_CACHE: limits.usesCache === true ? "on" : "off",
+    },
     encoding: "utf8",
     stdio: ["ignore", "pipe", "pipe", "pipe"],
   });

@@ -51,7 +51,8 @@ export async function findNeededRepairs(
   return { design: design.id, sets, spare: repairs.names.filter((name) => !found.flat().includes(name)) };
 }
 
-function listWorse(cells: readonly Cell[], whole: readonly Cell[]): Cell[] {
+/** Returns the cells of a row that are worse than those of the whole design. */
+export function listWorse(cells: readonly Cell[], whole: readonly Cell[]): Cell[] {
   return cells.flatMap(({ hazard, result, isBroken }, at) => {
     const [cell, before] = [{ hazard, result, isBroken }, whole[at]];
     return before !== undefined && (worstFirst(cell, before) < 0 || (isBroken && !before.isBroken)) ? cell : [];

@@ -47,7 +47,7 @@ export const FIRST_TIER = [
     name: "page",
     commands: [
       // With few seeds, some expectations stay undecided, for which the exit code is 2.
-      "{ faultline start --seeds 3 --out out/walk || [ $? = 2 ]; }",
+      "{ faultline start --all --seeds 3 --out out/walk || [ $? = 2 ]; }",
       "npm run test:browser -- out/walk --walk",
     ],
     needs: ["chromium"],

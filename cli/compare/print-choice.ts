@@ -136,12 +136,10 @@ function printDetails(out: Terminal, details: readonly string[], answer: Answer)
 }
 
 /** Prints what the formula expects of a system with sites, before anything is simulated. */
-export function printEstimate(out: Terminal, choice: Choice): void {
-  printItem(
-    out,
-    "",
-    `${out.say("sites-first")} ${answerText(choice, out.language).headline} ${out.say("sites-goes-on")}`,
-  );
+export function printEstimate(out: Terminal, advice: SiteAdvice): void {
+  const { headline } = answerText(advice.choice, out.language);
+  printItem(out, "", `${out.say("sites-first")} ${headline} ${out.say("sites-goes-on")}`);
+  printSiteTables(out, sitesText(advice, out.language));
   out.write("\n");
 }
 

@@ -3,7 +3,7 @@
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable, type HazardCell } from "../../report/hazard-table.ts";
 import { judgeSuite } from "../../report/judge-suite.ts";
-import { findNeededRepairs, neededLines, type NeededRepairs } from "../../report/needed-repairs.ts";
+import { findNeededRepairs, listWorse, neededLines, type NeededRepairs } from "../../report/needed-repairs.ts";
 import type { SuiteReport } from "../../report/suite-report.ts";
 import { repairsOf } from "../../scenarios/definition/repairs.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
@@ -24,7 +24,7 @@ export function requireRepairs(designs: readonly Topology[]): void {
 /**
  * Adds the needed repairs of a design to its report, and the rows that show why they are needed.
  *
- * @param request that of the report. A reduced row gets the same seeds as the design's own
+ * @param request that of the report. A reduced row gets the design's own seeds, or by default only one if that shows it worse
  */
 export async function addNeededRepairs(
   report: SuiteReport,
@@ -38,12 +38,16 @@ export async function addNeededRepairs(
   );
   const seeds = column && plannedSeeds(column, request.options);
   const parts: SuiteReport[] = [];
-  const needed = await findNeededRepairs(design, cellsIn(report, design.id), async (variants) => {
+  const whole = cellsIn(report, design.id);
+  const needed = await findNeededRepairs(design, whole, async (variants) => {
     if (interrupted.aborted) return [];
     err.write(`${err.dim(err.say("needed-running", { designs: err.list(variants) }))}\n`);
     const rows: (readonly HazardCell[])[] = [];
     for (const variant of variants) {
-      const part = await evaluator.runHazards(variant, seeds);
+      // One worse cell shows that a repair is needed, whereas only all seeds can show that it is spare.
+      const first = request.options.seeds === null ? await evaluator.runHazards(variant, 1) : undefined;
+      const isNeeded = first !== undefined && listWorse(cellsIn(first, variant), whole).length > 0;
+      const part = isNeeded ? first : await evaluator.runHazards(variant, seeds);
       parts.push(part);
       rows.push(cellsIn(part, variant));
     }

@@ -19,7 +19,7 @@ function reportOf(build) {
   const read = () => JSON.parse(readText(REPORT));
   const earlier = existsSync(join(ROOT, REPORT)) ? read() : undefined;
   if (earlier?.build === build && earlier.verdict === "as-expected") return earlier;
-  const { status, stdout } = faultline(["start", "--out", FOLDER]);
+  const { status, stdout } = faultline(["start", "--all", "--out", FOLDER]);
   if (status !== 0) throw new RenewError(`faultline start ended with exit code ${status}:\n${stdout}`);
   return read();
 }

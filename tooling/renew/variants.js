@@ -23,7 +23,10 @@ export const variants = {
 
   ...generating(async () => {
     const { RANGE_VARIANTS, recordVariants } = await loadProduct();
-    const text = recordVariants(start(["shared-disk:careful", "--without-each"]), start(RANGE_VARIANTS));
+    const text = recordVariants(
+      start(["shared-disk:careful", "--without-each", "--seeds", "5"]),
+      start(RANGE_VARIANTS),
+    );
     return new Map([["report/document/recorded-variants.json", text]]);
   }),
 };
