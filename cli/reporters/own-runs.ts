@@ -20,13 +20,21 @@ import { MAX_RECORDED_BYTES } from "../../files/report-page.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import { placeOfCrash } from "../../loading/thrown-at.ts";
 import { callLocatorOf } from "../../loading/user-frames.ts";
+import { findCacheEntry } from "../../files/result-cache.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
+import { Progress } from "../shell/progress.ts";
 
-/** The limit on the recordings in one page, so that it is made in seconds. */
+/** The limit on the recordings in one page, each of which takes seconds. */
 const MAX_RUNS = 24;
 
 interface WantedRun {
   readonly entry: SuiteReportEntry;
   readonly seed: number;
+}
+
+interface RecordedPlan {
+  readonly plan: Plan;
+  readonly packed: string;
 }
 
 const SURROUNDINGS: Omit<Surroundings, "drain"> = {
@@ -65,11 +73,12 @@ export async function recordUserDesignRuns(
   }
   const runs: PackedRun[] = [];
   let room = MAX_RECORDED_BYTES;
+  const progress = Progress.ofUnequalRuns(err, wanted.length);
   for (const { entry, seed } of wanted) {
     if (interrupted.aborted) break;
     try {
-      const plan = await planOf(report, { entry, seed }, path);
-      const packed = packForPage(savedRunText(await savedRun(plan)));
+      const { plan, packed } = await recordOnce(report, { entry, seed }, path);
+      progress.advance();
       if (packed.length > room) {
         if (runs.length === 0) note(text("report-run-too-long", { seed, scenario: entry.scenario }));
         break;
@@ -82,7 +91,23 @@ export async function recordUserDesignRuns(
       note(error.said);
     }
   }
+  progress.clear();
   return runs;
+}
+
+/** A recording takes seconds, so that of a model is kept for the next page. A real program may depend on unlisted files. */
+async function recordOnce(report: SuiteReport, wanted: WantedRun, path: string): Promise<RecordedPlan> {
+  const { sources, options } = report;
+  const { entry, seed } = wanted;
+  const inputs = [process.cwd(), sources, options, entry.scenario, entry.topology, seed];
+  const cached =
+    sources !== undefined && entry.case === null ? findCacheEntry<RecordedPlan>("recording", inputs) : undefined;
+  const known = cached?.read();
+  if (known !== undefined) return known;
+  const plan = await planOf(report, wanted, path);
+  const recorded = { plan, packed: packForPage(savedRunText(await savedRun(plan))) };
+  if (realProgramOf(findTopology(topologyFound(entry.topology, path))) === undefined) cached?.write(recorded);
+  return recorded;
 }
 
 /** Records the smaller plan that tells the failure of a seed; undefined if the page has no room beside `others`. */
