@@ -99,7 +99,9 @@ export async function recordUserDesignRuns(
 async function recordOnce(report: SuiteReport, wanted: WantedRun, path: string): Promise<RecordedPlan> {
   const { sources, options } = report;
   const { entry, seed } = wanted;
-  const inputs = [process.cwd(), sources, options, entry.scenario, entry.topology, seed];
+  // The fields of a report that was read from a file have another order, which must not change the key.
+  const hashes = sources?.map((source) => [source.path, source.part, source.hash]);
+  const inputs = [process.cwd(), hashes, options.scenarioHash, entry.scenario, entry.topology, seed];
   const cached =
     sources !== undefined && entry.case === null ? findCacheEntry<RecordedPlan>("recording", inputs) : undefined;
   const known = cached?.read();

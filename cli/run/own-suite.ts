@@ -15,6 +15,8 @@ import { isScenarioFile } from "../../loading/scenario-word.ts";
 import { text, UsageError, type Sentence } from "../../terminal/usage-error.ts";
 import { sourcesOf } from "../../loading/sources.ts";
 import type { RequestedMode, SuiteRequest } from "./suite-request.ts";
+import { findCacheEntry } from "../../files/result-cache.ts";
+import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { sampledModes } from "../../scenarios/suites/sampled-modes.ts";
 
 /** The seeds of a scenario on a topology, unless the user or a suite says otherwise. */
@@ -114,8 +116,7 @@ export async function generalEntries(
     if (scenario !== undefined && (entry.ownSeeds !== undefined || isGeneral(scenario)))
       seeds.set(scenario, Math.max(entry.ownSeeds ?? entry.seeds, seeds.get(scenario) ?? 0));
   }
-  const survey = await surveyWatched(topology);
-  const opensEngine = "unfinished" in survey || survey.opensEngine;
+  const opensEngine = await findWhetherOpensEngine(topology);
   const all = [...seeds].map(([scenario, count]) => ({
     entry: { scenario: scenario.name, topologies: [topology], seeds: count },
     reason: whyUntried(scenario, findTopology(topology), opensEngine),
@@ -127,6 +128,18 @@ export async function generalEntries(
   const entries = all.flatMap(({ entry, reason }) => (reason === undefined ? entry : []));
   if (entries.length > 0) return entries;
   throw new UsageError(text("error-no-general", { suite: suite.name, topology }), text("error-try-suite-ci"));
+}
+
+/** The survey that shows it takes seconds, so the answer for a model is kept. A real program's survey has its own cache. */
+async function findWhetherOpensEngine(topology: string): Promise<boolean> {
+  const isModel = realProgramOf(findTopology(topology)) === undefined;
+  const cached = isModel ? findCacheEntry<boolean>("opens-engine", [topology, sourcesOf([], [topology])]) : undefined;
+  const known = cached?.read();
+  if (known !== undefined) return known;
+  const survey = await surveyWatched(topology);
+  if ("unfinished" in survey) return true;
+  cached?.write(survey.opensEngine);
+  return survey.opensEngine;
 }
 
 function isGeneral({ name }: Scenario): boolean {
