@@ -2,6 +2,7 @@
 
 import { describeSettingProblem } from "../explain/describe-setting.ts";
 import { similarNames } from "../host/similar-names.ts";
+import { ENGINE_ACTIONS } from "../runs/faults/engine-actions.ts";
 import { withoutUndeclaredSettings } from "../runs/plans/drawn-settings.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { shapeProblems } from "../runs/plans/plan-schema.ts";
@@ -66,7 +67,7 @@ export function checkActions(
   designs: readonly Topology[],
   others: readonly Topology[] = [],
 ): void {
-  const known = new Set([...designs, ...others].flatMap(actionsOf));
+  const known = new Set([...ENGINE_ACTIONS, ...[...designs, ...others].flatMap(actionsOf)]);
   for (const { fault } of faults) {
     if (fault.kind !== "operator" || known.has(fault.action)) continue;
     throw new UsageError(

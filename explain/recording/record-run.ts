@@ -90,20 +90,9 @@ export function outcomeOf(
     faults: report.faults,
     faultsFrom: report.faultsFrom ?? readyBefore(report.operations, rest.plan),
     healedAt: report.healedAt,
-    firstReadBack: findFirstReadBack(report.operations),
     failure: report.failure?.message,
     shownBy: report.shownBy,
   };
-}
-
-function findFirstReadBack(operations: readonly RecordedOperation[]): number | undefined {
-  const writtenAt = new Map<string | undefined, number>();
-  for (const { op, key, outcome, invoked, completed } of operations) {
-    if (outcome !== "ok") continue;
-    if (op === "write" && !writtenAt.has(key)) writtenAt.set(key, completed);
-    if (op === "read" && (writtenAt.get(key) ?? Infinity) <= invoked) return completed;
-  }
-  return undefined;
 }
 
 /**

@@ -32,8 +32,6 @@ export interface RunOutcome extends AsReported {
   readonly undecided: readonly Message[];
   /** True time from which the times of planned faults count. */
   readonly faultsFrom: number;
-  /** True time of the first answer to a read of a key whose write had been acknowledged. */
-  readonly firstReadBack?: number | undefined;
   /** The reason why the run could not be judged, if any. */
   readonly failure: string | undefined;
   /** The plan of the recording, if the problem shows only without some of the faults. */

@@ -224,7 +224,8 @@ function Hints({ id, design, isGuardShown }: Props) {
         {asked.value > 0 && solution === undefined && (
           <p>
             {!isGuardShown && `${page.say(guard === undefined ? noWay : `challenge-guard-${guard}`)} `}
-            <a href={challengeAddress(id, { lesson: page.settings["lesson"] })}>{page.say("challenge-elsewhere")}</a>
+            {/* The link leaves a lesson's task behind, which may name controls that the other design lacks. */}
+            <a href={challengeAddress(id)}>{page.say("challenge-elsewhere")}</a>
           </p>
         )}
       </div>

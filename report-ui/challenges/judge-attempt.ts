@@ -67,7 +67,11 @@ export async function judgeAttempt(attempt: Attempt, drain: Drain): Promise<Ruli
     story !== undefined && PROTECTIONS[challenge](story.why) && story.steps.every(({ time }) => time < end)
       ? [{ message: word(story.why), time: story.steps.at(-1)?.time }]
       : [];
-  return ruling(false, [...missFacts(challenge, report, tenures, start), ...protection]);
+  const missed = missFacts(challenge, report, tenures, start);
+  // A write that one node has held back may be acknowledged by the next, so the order of these sentences matters.
+  const isResent = protection.length > 0 && missed.some(({ message }) => message.id === "challenge-kept");
+  const resent = { message: checkedMessage("challenge-resent") };
+  return ruling(false, isResent ? [...protection, resent, ...missed] : [...missed, ...protection]);
 }
 
 /** Returns the run that decides an attempt: that of its session, or of an earlier part that has lost a write. */

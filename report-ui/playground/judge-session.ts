@@ -1,11 +1,11 @@
-/** Decides what became of the data of a session. Free play and the challenges both rely on it, so they cannot disagree. */
+/** Chooses the run by which a session is judged. Free play and the challenges both rely on it, so they cannot disagree. */
 
 import { outcomeOf } from "../../explain/recording/record-run.ts";
 import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import type { Drain } from "../../host/drain.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
-import { dataOutcomeOf, type FoundHarm } from "../../runs/judge/data-outcome.ts";
+import type { FoundHarm } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { runPlan } from "../../scenarios/definition/run-plan.ts";
@@ -18,25 +18,17 @@ const AFTERMATH: Duration = 5 * SECOND;
 /** The earlier parts of sessions that have lost nothing. Each act of the reader would otherwise repeat all their runs. */
 const cleared = new Set<string>();
 
-/** A loss that the final check of a session cannot see, and the plan of the earlier part that proves it. */
-interface OverwrittenLoss {
-  readonly plan: Plan;
-  readonly harm: FoundHarm;
-}
-
 /** Returns the plan by which a session is judged. */
 export function planToJudge(session: Session): Plan {
   return planOfSession({ ...session, until: Math.max(session.until, (session.acts.at(-1)?.at ?? 0) + AFTERMATH) });
 }
 
-/** Runs a session up to its final check. If a lost write was overwritten, the outcome has the plan that shows it. */
+/** Returns the outcome of one run: that of the session, or of an earlier part if a later write has hidden a loss. */
 export async function judgeSession(session: Session, drain: Drain, build: string): Promise<RunOutcome> {
   const plan = planToJudge(session);
-  const report = await runPlan(plan, { drain });
-  const outcome = outcomeOf(report, { build, plan, elapsed: 0, recording: undefined });
-  const loss = await findOverwrittenLoss(session, report, drain);
-  if (loss === undefined) return outcome;
-  return { ...outcome, plan: loss.plan, data: dataOutcomeOf(outcome.verdict, [loss.harm, ...report.data.harms]) };
+  const whole = { plan, report: await runPlan(plan, { drain }) };
+  const judged = (await findOverwrittenLoss(session, whole.report, drain)) ?? whole;
+  return outcomeOf(judged.report, { build, plan: judged.plan, elapsed: 0, recording: undefined });
 }
 
 /**
@@ -49,16 +41,15 @@ export async function findOverwrittenLoss(
   session: Session,
   { operations, faultsFrom, data }: RunReport,
   drain: Drain,
-): Promise<OverwrittenLoss | undefined> {
+): Promise<{ readonly plan: Plan; readonly report: RunReport } | undefined> {
   if (faultsFrom === undefined || data.harms.some(isLoss)) return undefined;
   for (const { act, write } of listOverwrites(session.acts, operations)) {
     const part = partBefore(session, act, write.outcome === "ok" ? write.completed - faultsFrom : act.at);
     const name = JSON.stringify([part, write.key]);
     if (cleared.has(name)) continue;
     const plan = planOfSession(part);
-    const harm = (await runPlan(plan, { drain })).data.harms.find(isLoss);
-    if (harm !== undefined && harm.evidence.key === write.key)
-      return { plan, harm: { ...harm, since: faultsFrom + act.at } };
+    const report = await runPlan(plan, { drain });
+    if (report.data.harms.some((harm) => isLoss(harm) && harm.evidence.key === write.key)) return { plan, report };
     cleared.add(name);
   }
   return undefined;

@@ -18,13 +18,14 @@ import { download } from "../shell/download.ts";
 import { usePage, type Page } from "../shell/page.ts";
 import { Choice, LinkChoice, Machines, pictureActions, Requests, Traffic } from "./controls.tsx";
 import { Journal, LastResult } from "./journal.tsx";
+import { planToJudge } from "./judge-session.ts";
 import { LiveRun } from "./live-run.ts";
 import { OtherRuns } from "./other-runs.tsx";
 import { PaymentButtons, PaymentCount } from "./payments.tsx";
 import { toJson } from "./saved-file.ts";
 import { addressSettingsOf, sessionOf } from "./session-address.ts";
-import { planOfSession, USER } from "./session-plan.ts";
-import { isBusy, KEYS, MODES, newSession, serversOf, type Session } from "./session.ts";
+import { USER } from "./session-plan.ts";
+import { isBusy, KEYS, MODES, newSession, offersPayments, serversOf, type Session } from "./session.ts";
 import { clockAt, Transport } from "./transport.tsx";
 import { Verdict } from "./verdict.tsx";
 import "./playground.css";
@@ -60,8 +61,8 @@ export function PlaygroundScreen() {
   // Memoized because each action changes the URL, which would otherwise re-render the long lists of this form.
   const otherRuns = useMemo(() => <OtherRuns />, []);
   const own = ownDesignsOf(page.report);
-  const choose = (design: string, nodes: number): void => {
-    const next = newSession(design, nodes, session.requests);
+  const choose = (design: string, nodes: number, requests: string | undefined = session.requests): void => {
+    const next = newSession(design, nodes, requests);
     begin(next);
     page.set(addressSettingsOf(next));
   };
@@ -94,7 +95,10 @@ function addressOf(session: Session): string {
   return JSON.stringify(addressSettingsOf(session));
 }
 
-function DesignChoice(props: { readonly session: Session; readonly choose: (design: string, nodes: number) => void }) {
+function DesignChoice(props: {
+  readonly session: Session;
+  readonly choose: (design: string, nodes: number, requests?: string) => void;
+}) {
   const { session, choose } = props;
   const { design, nodes } = session;
   const page = usePage();
@@ -135,6 +139,17 @@ function DesignChoice(props: { readonly session: Session; readonly choose: (desi
           <Choice chosen={{ value: nodes }} options={counts} choose={(count) => choose(design, count)} />{" "}
         </label>
       )}
+      {offersPayments(design) && page.settings["challenge"] === undefined && (
+        <label>
+          {page.say("playground-request-kind")}
+          <Choice
+            chosen={{ value: session.requests ?? "keys" }}
+            options={["keys", "payments"] as const}
+            nameOf={(kind) => page.say(`playground-requests-${kind}`)}
+            choose={(kind) => choose(design, nodes, kind)}
+          />
+        </label>
+      )}
     </div>
   );
 }
@@ -162,6 +177,7 @@ function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: 
     };
   }, [live]);
   const isPaying = live.session.peek().requests === "payments";
+  const judged = useOutcome(live);
   const chosen = useSignal<string>(KEYS[0]);
   const opened = useSignal<MessageScene | undefined>(undefined);
   useEffect(() => live.now.subscribe(() => (opened.value = undefined)), [live]);
@@ -172,19 +188,19 @@ function Cluster({ live, restart }: { readonly live: LiveRun; readonly restart: 
           {isPaying ? <PaymentButtons live={live} /> : <Requests live={live} chosen={chosen} />}
           {opened.value ? <MessageDetails live={live} message={opened.value} /> : <LastResult live={live} />}
         </div>
-        <Stage live={live} opened={opened} />
         <Transport live={live} />
+        <Stage live={live} opened={opened} />
         <Note live={live} />
       </div>
       <div class="live-side">
         <Machines live={live} chosen={chosen} />
-        {isPaying ? <PaymentCount live={live} /> : <CurrentVerdict live={live} />}
+        {isPaying ? <PaymentCount live={live} /> : <CurrentVerdict live={live} judged={judged} />}
         <Journal live={live} restart={restart} />
         <details class="live-more">
           <summary>{page.say("playground-more")}</summary>
           {!isPaying && <Traffic live={live} />}
           <LinkChoice live={live} />
-          <Share live={live} />
+          <Share live={live} judged={judged} />
         </details>
       </div>
     </div>
@@ -209,21 +225,33 @@ function Note({ live }: { readonly live: LiveRun }) {
   );
 }
 
-function CurrentVerdict({ live }: { readonly live: LiveRun }) {
-  const judged = useOutcome(live);
+interface JudgedProps {
+  readonly live: LiveRun;
+  readonly judged: JudgedSession | undefined;
+}
+
+function CurrentVerdict({ live, judged }: JudgedProps) {
+  const page = usePage();
   const acts = live.acts.value;
   // Before the first write, there are no data to judge.
   if (!acts.some(({ kind }) => kind === "write" || kind === "busy")) return null;
+  const isOfPart =
+    judged !== undefined && judged.outcome.plan.clients.length < planToJudge(judged.session).clients.length;
   return (
     <div class="live-verdict" aria-busy={judged?.session.acts !== acts}>
-      {judged !== undefined && <Verdict live={live} outcome={judged.outcome} until={judged.session.until} />}
+      {judged !== undefined && <Verdict outcome={judged.outcome} />}
+      {isOfPart && <p class="hint">{page.say("playground-earlier-part")}</p>}
     </div>
   );
 }
 
-function Share({ live }: { readonly live: LiveRun }) {
+/** Offers the plan whose verdict the page shows, so that a replay gives the same one. */
+function Share({ live, judged }: JudgedProps) {
   const page = usePage();
-  const save = (): void => download(FILE, toJson(planOfSession(live.session.peek())));
+  const save = (): void => {
+    const session = live.session.peek();
+    download(FILE, toJson(judged?.session.acts === session.acts ? judged.outcome.plan : planToJudge(session)));
+  };
   return (
     <>
       <div class="live-buttons">

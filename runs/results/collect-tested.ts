@@ -145,8 +145,9 @@ interface Attempts {
   succeeded: number;
 }
 
-function missOf({ planned: { fault, on }, fate, strike }: FaultReport, design: Topology): MissedFaults | undefined {
-  if (fate === "fired") return undefined;
+function missOf({ planned, fate, strike }: FaultReport, design: Topology): MissedFaults | undefined {
+  if (fate === "fired" || planned.optional === true) return undefined;
+  const { fault, on } = planned;
   const { roles, actions } = design;
   const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
   const program = programOfFault(fault);

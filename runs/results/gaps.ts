@@ -160,7 +160,8 @@ export function conclusionOf(
 ): { readonly verdict: Verdict; readonly gaps: readonly Gap[] } {
   if (verdict !== "holds") return { verdict, gaps: [] };
   const needsData = shows === undefined || propertiesOf(shows).harms?.some((harm) => UNORDERED.includes(harm));
-  const gaps = gapsOf({ faults: activationsOf(faults), tested }, data && needsData === true ? [data] : []);
+  const owed = faults.filter(({ planned, fate }) => fate === "fired" || planned.optional !== true);
+  const gaps = gapsOf({ faults: activationsOf(owed), tested }, data && needsData === true ? [data] : []);
   return { verdict: gaps.length > 0 ? "unknown" : verdict, gaps };
 }
 

@@ -43,7 +43,8 @@ export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
  */
 export function missesCrash(faults: readonly FaultReport[]): boolean {
   return listKinds(({ takesDiskData }) => takesDiskData).some((kind) => {
-    const fates = faults.filter(({ planned }) => planned.fault.kind === kind).map(({ fate }) => fate);
+    const owed = faults.filter(({ planned }) => planned.fault.kind === kind && planned.optional !== true);
+    const fates = owed.map(({ fate }) => fate);
     return fates.includes("vain") && !fates.includes("fired");
   });
 }

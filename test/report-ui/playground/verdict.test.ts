@@ -1,78 +1,89 @@
-import { signal } from "@preact/signals";
+// @module-tag slow
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import fc from "fast-check";
 import { h } from "preact";
-import { expect, test } from "vitest";
+import { afterAll, beforeAll, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
-import { MILLISECOND, SECOND } from "../../../host/time.ts";
-import { say } from "../../../messages/render.ts";
+import { SECOND } from "../../../host/time.ts";
+import { solutionOf, type SolutionStep } from "../../../report-ui/challenges/prospects.ts";
 import { carryOut } from "../../../report-ui/engine-room/carry-out.ts";
+import { judgeSession } from "../../../report-ui/playground/judge-session.ts";
+import { toJson } from "../../../report-ui/playground/saved-file.ts";
 import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
-import { newSession, type Act } from "../../../report-ui/playground/session.ts";
+import { MODES, newSession, type Act, type Session } from "../../../report-ui/playground/session.ts";
 import { Verdict } from "../../../report-ui/playground/verdict.tsx";
-import { draw, type Drawn } from "../support/drawn.ts";
+import { answer, bundled } from "../../cli/support/faultline.ts";
+import { plansToTry } from "../../support/thorough.ts";
+import { played } from "../challenges/attempts.ts";
+import { randomActs } from "../challenges/random-acts.ts";
+import { draw } from "../support/drawn.ts";
 
-/** Draws the verdict as it is at a time, by default right after the last act. */
-async function verdictAfter(
-  design: string,
-  acts: readonly Act[],
-  now = acts.at(-1)?.at ?? 0,
-): Promise<Drawn | undefined> {
-  const until = 8 * SECOND;
-  const plan = planOfSession({ ...newSession(design), acts, until });
-  const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
-  const outcome = await carryOut({ subject: { plan }, wanted: "verdict" }, around);
-  return draw(h(Verdict, { live: { now: signal(now) }, outcome, until })).all("section")[0];
+const folder = mkdtempSync(join(tmpdir(), "faultline-playground-"));
+beforeAll(bundled);
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Returns what the page shows for a session, after it has checked that a replay of the saved plan says the same. */
+async function judge(session: Session) {
+  const outcome = await judgeSession(session, new NodeDrain(), "test");
+  const [section] = draw(h(Verdict, { outcome })).all("section");
+  const shown = { state: section.attributes.get("data-state"), harm: section.attributes.get("data-harm") };
+  const file = join(folder, "playground.json");
+  writeFileSync(file, toJson(outcome.plan));
+  const { data, fingerprint } = JSON.parse((await answer(`replay ${file} --json`)).out);
+  expect({ ...shown, fingerprint: outcome.fingerprint }, JSON.stringify(session)).toEqual({
+    state: data.state,
+    harm: data.harms.find(({ allowed }) => allowed === (data.state !== "broken"))?.harm,
+    fingerprint,
+  });
+  return { ...shown, isExcused: section.all("b").length > 0 };
 }
 
-// Only the client in the background writes, and it goes on writing after the failover.
-const FAILOVER: readonly Act[] = [
-  { at: 0, kind: "busy" },
-  { at: 1_200 * MILLISECOND, kind: "isolate", host: "node-1" },
-  { at: 2_200 * MILLISECOND, kind: "off", host: "node-1" },
-  { at: 2_300 * MILLISECOND, kind: "operate", host: "node-2", action: "promote" },
-];
-
-const LOSS = FAILOVER.slice(1).toSpliced(1, 0, { at: 1_500 * MILLISECOND, kind: "write", key: "x" });
-
-test("a write that a failover loses is reported once a read has missed it", { tags: ["slow"] }, async () => {
-  const acts: Act[] = [...LOSS, { at: 7 * SECOND, kind: "read", key: "x" }];
-  expect((await verdictAfter("wal-stream:async", acts))?.all("h2")[0]?.text).toBe(
-    `? ${say("en", "playground-unseen")}`,
-  );
-  const verdict = await verdictAfter("wal-stream:async", acts, 8 * SECOND);
-  expect(verdict?.attributes.get("data-state")).toBe("allowed");
-  expect(verdict?.all("h2")[0]?.text).toBe(`! ${say("en", "data-harm-allowed", { harm: "Loses writes" })}`);
-  expect(verdict?.all("a")[0]?.attributes.get("href")).toContain("finding=lost-writes");
+test.for(Object.values(MODES).flat())("random acts on %s get the verdict of a replay", { tags: ["long"] }, (design) => {
+  const choices = fc.noShrink(fc.infiniteStream(fc.noBias(fc.nat())));
+  const property = fc.asyncProperty(fc.integer({ min: 2, max: 5 }), choices, async (nodes, stream) => {
+    const acts = randomActs(design, nodes, (limit) => Number(stream.next().value) % limit);
+    await judge({ ...newSession(design, nodes), acts });
+  });
+  return fc.assert(property, { numRuns: plansToTry(2, 6) });
 });
 
-test("the same failover is safe if the primary waits for a replica", { tags: ["slow"] }, async () => {
-  const verdict = await verdictAfter("wal-stream:semi", FAILOVER);
-  expect(verdict?.all("h2")[0]?.text).toBe(`✔ ${say("en", "playground-safe")}`);
+const write = { kind: "write", key: "x" } as const;
+const read = { kind: "read", key: "x" } as const;
+const on = (kind: "off" | "isolate", host: string): SolutionStep => ({ kind, host });
+const operate = (action: string, host: string): SolutionStep => ({ kind: "operate", host, action });
+
+test("two writes that a failover loses are lost writes, and no stale read", async () => {
+  const failover = [on("off", "node-1"), operate("promote", "node-2"), { kind: "wait", seconds: 4 } as const];
+  const session = played("wal-stream:async", [write, on("isolate", "node-1"), write, write, ...failover, read]);
+  expect(await judge(session)).toMatchObject({ state: "allowed", harm: "lost-writes" });
 });
 
-test("a harm that only the judged run's last reads show stays a forecast", { tags: ["slow"] }, async () => {
-  const verdict = await verdictAfter("wal-stream:async", LOSS, 60 * SECOND);
-  expect(verdict?.all("p")[0]?.text).toBe(say("en", "playground-loss-ahead"));
-  expect(verdict?.attributes.get("data-state")).toBe("untested");
+test("a later fault beyond the fault model does not excuse a failed read", async () => {
+  const { steps } = solutionOf("failed-read", "shared-disk:as-written");
+  const before = await judge(played("shared-disk:as-written", steps));
+  expect(before).toMatchObject({ harm: "failed-reads", isExcused: false });
+  expect(await judge(played("shared-disk:as-written", [...steps, on("off", "replica-2")]))).toEqual(before);
 });
 
-const write: Act = { at: 2 * SECOND, kind: "write", key: "x" };
-
-test.each<[string, string, Act[]]>([
-  ["no read", "untested", [write]],
-  ["a read before it", "untested", [{ at: SECOND, kind: "read", key: "x" }, write]],
-  ["a read of another key", "untested", [write, { at: 3 * SECOND, kind: "read", key: "y" }]],
-  [
-    "an unanswered read",
-    "untested",
-    [write, { at: 6 * SECOND, kind: "off", host: "node-1" }, { at: 7 * SECOND, kind: "read", key: "x" }],
-  ],
-  ["a read after it", "safe", [write, { at: 3 * SECOND, kind: "read", key: "x" }]],
-])("a write with %s is called %s", async (_, state, acts) => {
-  const verdict = await verdictAfter("single", acts, 60 * SECOND);
-  expect(verdict?.attributes.get("data-state")).toBe(state);
+test.for(["node-1", "node-2", "node-3"])("making %s the leader is safe, even if it leads already", async (host) => {
+  const session = played("raft:read-index", [write, operate("transfer-leader", host), read]);
+  expect(await judge(session)).toMatchObject({ state: "safe" });
 });
 
-test("a quick read from a node that is cut off is explained by the cut", { tags: ["slow"] }, async () => {
+test("the steps that win a challenge show its harm", async () => {
+  const design = "wal-stream:semi:as-written";
+  expect(await judge(played(design, solutionOf("lose-write", design).steps))).toMatchObject({ harm: "lost-writes" });
+});
+
+test("a read alone proves nothing", async () => {
+  expect(await judge({ ...newSession("single"), acts: [{ ...read, at: SECOND }] })).toMatchObject({
+    state: "untested",
+  });
+});
+
+test("a quick read from a node that is cut off is explained by the cut", async () => {
   const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
   const record = async (...acts: Act[]) => {
     const plan = planOfSession({ ...newSession("raft:as-written"), acts });
