@@ -56,6 +56,8 @@ function deedsOf(action: Action, session: Session, cast: Cast): Deed[] {
     case "flush":
     case "compact":
       return [{ kind: "operate", host: cast.primary, action: action.kind }];
+    case "wait":
+      return [];
     case "on-call":
       return [{ kind: "on-call" }];
     default:

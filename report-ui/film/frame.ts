@@ -116,7 +116,6 @@ export type Note =
   | "read-last-confirmed"
   | "write-missing"
   | "write-rerouted"
-  | "successor-alone"
   | "write-not-rerouted"
   | "read-unchecked"
   | "read-empty"

@@ -67,8 +67,8 @@ function observeWrite(now: Snapshot, { outcome, value }: RequestFrame): Observat
   if (outcome === "waiting") return { note: isShared ? "write-waits-for-disk" : "write-waits" };
   if (outcome !== "ok") return { note: hasSuccessor ? "write-not-rerouted" : "no-primary", harm: "offline" };
   if (isShared) return { note: hasSuccessor ? "write-rerouted" : "write-shared" };
+  if (hasSuccessor) return { note: "write-rerouted" };
   const isCopied = keptValues(now).filter((each) => each === value).length > 1;
-  if (hasSuccessor) return { note: isCopied ? "write-rerouted" : "successor-alone" };
   return { note: isCopied ? "write-copied" : "write-alone" };
 }
 

@@ -38,9 +38,7 @@ export function Panel({ hazard, design, step, cell }: Props) {
   // The script reads too late to meet the lag that the seeded runs meet. "Safe" would contradict the cell below.
   const harmless = withSeverity(cell?.result === "no-added-harm" ? cell.result : "safe");
   const hasEnded = reached === film.length - 1;
-  // A script has one timing, but a cell covers a range. The film must not look better than its cell.
-  const unshown = hasEnded && cell?.harm !== undefined && worstFirst(cell, worst ?? harmless) < 0 ? cell : undefined;
-  const outcome = unshown ?? worst ?? (hasEnded ? harmless : undefined);
+  const outcome = worst ?? (hasEnded ? harmless : undefined);
   const note = page.say(`film-note-${frame.note}`, { confirmed: frame.confirmed });
   const severity = frame.harm && withSeverity(frame.harm).severity;
   return (
@@ -64,11 +62,6 @@ export function Panel({ hazard, design, step, cell }: Props) {
       <p class="film-note" data-severity={severity} data-note={frame.note}>
         {shown === reached ? note : page.say("film-earlier", { step: shown + 1, note })}
       </p>
-      {unshown !== undefined && (
-        <p class="film-timing" data-severity={unshown.severity}>
-          {page.say("film-other-timing", { outcome: cellWords(unshown, language) })}
-        </p>
-      )}
       {frame.otherShard !== undefined && (
         <p class="film-shard">
           {frame.otherShard.map((role, place) => (

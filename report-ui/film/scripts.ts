@@ -13,7 +13,7 @@ export const KEY = "x";
 export type Part = "primary" | "replica" | "replicas" | "disk";
 
 export type Action =
-  | { readonly kind: "write" | "flush" | "compact" | "on-call" }
+  | { readonly kind: "write" | "flush" | "compact" | "on-call" | "wait" }
   /** Without `from`, the client looks for the primary. */
   | { readonly kind: "read"; readonly from?: "primary" | "replica" }
   | {
@@ -62,6 +62,8 @@ function on(part: Part, kind: Extract<Action, { part: Part }>["kind"], pause = A
 /** The three ways to lose the primary begin alike. The operator needs a moment to get to know the healthy cluster. */
 const FIRST_WRITE = step("write", [{ kind: "on-call" }, 3 * BRIEF], WRITE);
 const READ: Cue = [{ kind: "read" }, PATIENT];
+/** An operator may let a primary go on alone meanwhile, which puts its next failure beyond repair. */
+const WAIT: Cue = [{ kind: "wait" }, REPLACED];
 const LAST_WRITE = step("write-again", [{ kind: "write" }, PATIENT]);
 
 const LISTED = {
@@ -83,7 +85,7 @@ const LISTED = {
   partition: [
     FIRST_WRITE,
     step("primary-cut-off", on("primary", "isolate"), WRITE),
-    step("primary-unplugged", on("primary", "unplug", REPLACED)),
+    step("primary-unplugged", WAIT, on("primary", "unplug", REPLACED)),
     // A client may spend all its patience on the silent primary, so it tries twice.
     step("read", READ, READ),
     LAST_WRITE,
@@ -92,14 +94,14 @@ const LISTED = {
   crash: [
     FIRST_WRITE,
     step("replicas-crash", on("replicas", "off"), WRITE),
-    step("primary-crashes", on("primary", "off"), on("replicas", "on", REPLACED)),
+    step("primary-crashes", WAIT, on("primary", "off"), on("replicas", "on", REPLACED)),
     step("read", READ),
     LAST_WRITE,
     step("primary-returns", on("primary", "on", STARTED), READ_OLD_PRIMARY),
   ],
   "disk-lost": [
     FIRST_WRITE,
-    step("replicas-cut-off", on("replicas", "isolate"), WRITE),
+    step("replicas-cut-off", on("replicas", "isolate"), WAIT, WRITE),
     step("disk-lost", on("disk", "wipe"), on("primary", "off"), on("replicas", "rejoin", REPLACED)),
     step("read", READ),
     LAST_WRITE,

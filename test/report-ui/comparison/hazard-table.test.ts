@@ -125,8 +125,6 @@ test("each film rests on the frame of its worst harm, with the word of its cell"
       for (const panel of screen.all(".film-panel")) {
         const cell = cellsOf(rowOf(screen, panel.attributes.get("data-topology")))[column];
         expect(panel.all(".film-outcome")[0].text).toBe(cell.all("span")[0].text);
-        // No frame shows a harm that needs another timing.
-        if (panel.all(".film-timing").length > 0) continue;
         const severity = cell.attributes.has("data-harm") ? cell.attributes.get("data-severity") : undefined;
         expect(panel.all(".picture")[0].attributes.get("data-severity")).toBe(severity);
       }

@@ -41,31 +41,20 @@ test("every panel has a frame for each of at most six steps", () => {
   expect(Math.max(...HAZARDS.map((hazard) => SCRIPTS[hazard].length))).toBeLessThanOrEqual(6);
 });
 
-test("the worst harm of each film is that of its cell, and its panel says so if that needs another timing", () => {
+test("the worst harm of each film is that of its cell", () => {
   const { rows } = buildHazardTable(undefined, SHIPPED["one-rack"]);
-  const milder: unknown[] = [];
   for (const { hazard, design, frames } of PANELS) {
     const cell = rows.find(({ topology }) => topology === design)!.cells.find((each) => each.hazard === hazard)!;
     const [worst] = frames.flatMap(({ harm }) => (harm === undefined ? [] : [withSeverity(harm)])).sort(worstFirst);
-    const differs = worst?.result !== (cell.harm && cell.result);
-    if (differs) milder.push([hazard, design, worst?.result, cell.result]);
-    const panel = draw(h(Panel, { hazard, design, step: undefined, cell }));
-    expect(panel.all(".film-timing"), `${hazard} on ${design}`).toHaveLength(Number(differs));
+    expect(worst?.result, `${hazard} on ${design}`).toBe(cell.harm && cell.result);
   }
-  // The scripts lose the primary before an operator can let it run alone.
-  expect(milder).toEqual([
-    ["partition", "wal-stream:standby", "stale-reads", "offline"],
-    ["crash", "wal-stream:standby", undefined, "offline"],
-    ["disk-lost", "wal-stream:standby", undefined, "lost-writes"],
-  ]);
 });
 
 test.for([
   { hazard: "compaction", design: "shared-disk:careful", note: "leased" },
   { hazard: "manifest", design: "shared-disk:careful", note: "list-current" },
   { hazard: "crash", design: "shared-disk:careful", note: "promoted" },
-  { hazard: "disk-lost", design: "wal-stream:standby", note: "write-waits" },
-  { hazard: "crash", design: "wal-stream:standby", note: "read-last-confirmed" },
+  { hazard: "crash", design: "wal-stream:standby", note: "write-waits" },
   { hazard: "partition", design: "shared-disk:careful", note: "fenced" },
   { hazard: "partition", design: "shared-disk:careful", note: "read-fenced" },
   { hazard: "partition", design: "raft:read-index", note: "read-index" },
@@ -76,7 +65,7 @@ test.for([
 });
 
 test.for([
-  { hazard: "crash", design: "wal-stream:standby", step: 5, note: "successor-alone" },
+  { hazard: "crash", design: "wal-stream:standby", step: 5, note: "no-primary" },
   { hazard: "crash", design: "wal-stream:async", step: 5, note: "write-rerouted" },
   { hazard: "disk-lost", design: "raft:local-reads", step: 6, note: "read-empty" },
   { hazard: "crash", design: "raft:local-reads", step: 6, note: "read-unchecked" },
