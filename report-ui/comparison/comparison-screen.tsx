@@ -34,7 +34,8 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
   const usual = findDefaultPick(picks, report)?.chosen.topology.id;
   const whole = useMemo(() => buildHazardTable(report, measured), [report, measured]);
   const whatIf = useWhatIf(report, measured, whole);
-  const isFull = page.settings["modes"] === "all" || "what-if" in page.settings || "curve" in page.settings;
+  const { modes = "what-if" in page.settings || "curve" in page.settings ? "all" : "main" } = page.settings;
+  const isFull = modes === "all";
   const headline = ownHeadline(whole.rows, page.language.value);
   const ownHead =
     headline === undefined ? undefined : (
@@ -82,8 +83,7 @@ export function ComparisonScreen({ report }: { readonly report: SuiteReport | un
 /** Leads from the first screen to the full table, and back. */
 function TableLink({ isFull }: { readonly isFull: boolean }) {
   const page = usePage();
-  const { modes: _modes, "what-if": _variants, curve: _curve, ...kept } = page.settings;
-  const address = formatRoute({ at: "comparison", settings: isFull ? kept : { ...kept, modes: "all" } });
+  const address = formatRoute({ at: "comparison", settings: { ...page.settings, modes: isFull ? "main" : "all" } });
   return (
     <a class="comparison-other" href={address} onClick={() => scrollTo(0, 0)}>
       {page.say(isFull ? "overview-films" : "overview-full-table")}

@@ -29,7 +29,8 @@ export class SimulatedRows {
     this.engine.cancel();
     this.entries.value = this.entries.peek().filter(({ topology }) => variants.includes(topology));
     this.refusals.value = new Map();
-    for (const topology of variants) {
+    // The newest row comes first, so that a slow one never keeps the reader from trying another.
+    for (const topology of variants.toReversed()) {
       const done = this.entries.peek().filter((entry) => entry.topology === topology);
       for (const scenario of SCENARIOS.slice(done.length)) {
         const answer = await this.engine.runCell({ wanted: "cell", scenario, topology });

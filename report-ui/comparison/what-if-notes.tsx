@@ -25,7 +25,7 @@ export function SimulationNote({ row, remove }: { readonly row: HazardRow; reado
       <CopyButton label={page.say("what-if-copy-command")} text={() => command} />
       <CopyButton label={page.say("what-if-copy-link")} text={() => location.href} />
       <button type="button" class="what-if-remove" onClick={remove}>
-        {page.say("what-if-remove")}
+        {page.say(done < cells.length && reason === undefined ? "run-cancel" : "what-if-remove")}
       </button>
     </p>
   );

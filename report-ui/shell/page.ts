@@ -15,6 +15,7 @@ import type { RunSubject } from "../engine-room/messages.ts";
 import type { CellEngine, Engine, LiveEngine, MeasuringEngine, Referee } from "../engine-room/engine.ts";
 import { withSavedRuns } from "../engine-room/saved-runs.ts";
 import { nameOf, RunSession, topicOf, type OpenedRun } from "../run/run-session.ts";
+import { KeptSettings } from "./kept-settings.ts";
 import { knownRunOf } from "./known-runs.ts";
 import type { MomentCode, RunScreen } from "../../explain/timeline/moment-code.ts";
 import type { Preferences, Theme } from "./preferences.ts";
@@ -65,7 +66,7 @@ export class Page {
   private readonly plans: readonly Plan[];
   private readonly current: Signal<Route>;
   /** The settings of each screen, for when the reader comes back to it. */
-  private readonly kept = new Map<ScreenName, ScreenSettings>();
+  private readonly kept = new KeptSettings(location.pathname);
   /**
    * The runs with custom plans that have been shown, by encoded plan. They are kept because a URL has the plan but not
    * its known result.
@@ -92,13 +93,13 @@ export class Page {
     this.confirmation = new Measurer(makeEngine(), build);
     this.curve = new Measurer(makeEngine(), build);
     this.run = new RunSession(this.engine, this.language);
-    this.current = signal(parseRoute(location.hash));
-    addEventListener("hashchange", () => (this.current.value = parseRoute(location.hash)));
+    this.current = signal(this.enter());
+    addEventListener("hashchange", () => (this.current.value = this.enter()));
     effect(() => {
       const route = this.current.value;
       if (route.at === "moment-code") untracked(() => this.follow(route.code));
       if (route.at === "open-run" && route.run !== undefined) this.followPlan(route.run);
-      if ("settings" in route) this.keep(route.at, route.settings ?? {});
+      if ("settings" in route) this.kept.keep(route.at, route.settings ?? {});
     });
     effect(() => this.goToMoment());
     // Without these, the browser would leave the page and show the file instead.
@@ -120,7 +121,7 @@ export class Page {
 
   /** Returns the address of a screen, with the reader's settings. */
   linkTo(screen: ScreenName): string {
-    return formatRoute({ at: screen, settings: this.kept.get(screen) ?? {} });
+    return formatRoute({ at: screen, settings: this.kept.recall(screen) });
   }
 
   /**
@@ -140,6 +141,7 @@ export class Page {
       (setting): setting is [string, string] => setting[1] !== undefined,
     );
     const next = { at: route.at, settings: Object.fromEntries(changed) };
+    this.kept.keepEntered(next.at, next.settings);
     // The browser reports the new URL asynchronously. Update the route now, so that another call before then includes
     // this change.
     this.current.value = next;
@@ -196,17 +198,13 @@ export class Page {
     return isPublic ? this.momentLink(screen) : fragment.slice(1).replace(/^(m\d+\/.*)\?.*/, "$1");
   }
 
-  /**
-   * The charts and the needs are about one system, so a choice on either screen holds for both. A figure of the first
-   * screen opens the charts of the usual system, which must not undo the reader's question.
-   */
-  private keep(screen: ScreenName, settings: ScreenSettings): void {
-    this.kept.set(screen, settings);
-    const { system } = settings;
-    if (screen !== "needs" && (screen !== "figures" || system === undefined)) return;
-    const other = screen === "needs" ? "figures" : "needs";
-    const { system: former, ...rest } = this.kept.get(other) ?? {};
-    if (system !== former) this.kept.set(other, system === undefined ? rest : { ...rest, system });
+  /** Reads the address, and completes it with what the reader has entered on its screen. */
+  private enter(): Route {
+    const route = parseRoute(location.hash);
+    if (!("settings" in route)) return route;
+    const completed = { at: route.at, settings: this.kept.complete(route.at, route.settings ?? {}) };
+    if (formatRoute(completed) !== formatRoute(route)) history.replaceState(history.state, "", formatRoute(completed));
+    return completed;
   }
 
   private drop(event: DragEvent): void {

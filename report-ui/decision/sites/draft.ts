@@ -44,6 +44,12 @@ export function isAboutSites(setting: string): boolean {
   return SETTING.test(setting);
 }
 
+/**
+ * This setting is present while the reader looks at another system. The sites then stay in the address, and its value
+ * names the system from which they take all that the form does not ask for.
+ */
+export const SET_ASIDE = "site-aside";
+
 const NO_MEMBERS = { machines: "", witnesses: "", standbys: "", clients: "" };
 
 /** The sites with which the reader begins. */
@@ -77,7 +83,7 @@ export function readDraft(settings: ScreenSettings): Draft | undefined {
       trips: sites.map((_, place) => text(`trip${place + 1}-${number}`)),
     });
   }
-  if (sites.length === 0) return undefined;
+  if (sites.length === 0 || SET_ASIDE in settings) return undefined;
   const placesIn = (numbers: string): number[] =>
     [...new Set(numbers.split("-"))].map((number) => Number(number) - 1).filter((place) => place in sites);
   return {

@@ -60,7 +60,7 @@ async function replayShrunkRun(tools) {
   await visit(page, String(await page.locator(".run-others a").first().getAttribute("href")));
   const second = await readRun(page);
   same("a run has a second finding", second.topic !== first.topic, true);
-  await unfold(page);
+  await replayOpenRun(tools, "a second finding");
   await page.getByRole("button", { name: "Shrink" }).click();
   // Any smaller plan will do, so this stops the search, unless it has ended already.
   const progress = page.locator('.run-shrinking progress[value]:not([value="0"])');
@@ -73,7 +73,7 @@ async function replayShrunkRun(tools) {
 }
 
 /**
- * Copies the command of the open run, and compares its result with the page.
+ * Copies the command of the open run and saves its file, and compares the replays of both with the page.
  *
  * @param {Tools} tools
  * @param {string} what
@@ -84,9 +84,13 @@ async function replayOpenRun({ same, page, folder }, what) {
   await page.getByRole("button", { name: "Copy command" }).click();
   await page.waitForSelector(".copied:not(:empty)");
   const line = String(await page.evaluate("navigator.clipboard.readText()"));
-  const replay = await replayLine(line, folder);
-  const hasTitle = title.toLowerCase().endsWith(replay?.story?.title.toLowerCase());
-  same(`${what}: ${line.slice(0, 160)}`, [replay?.fingerprint, hasTitle], [fingerprint, true]);
+  const [file] = await Promise.all([page.waitForEvent("download"), page.click(".run-save")]);
+  await file.saveAs(join(folder, file.suggestedFilename()));
+  for (const each of [line, String(await page.textContent(".run-saved"))]) {
+    const replay = await replayLine(each, folder);
+    const hasTitle = title.toLowerCase().endsWith(replay?.story?.title.toLowerCase());
+    same(`${what}: ${each.slice(0, 160)}`, [replay?.fingerprint, hasTitle], [fingerprint, true]);
+  }
 }
 
 /**

@@ -1,7 +1,7 @@
 /**
  * Follows every link of the comparison, the charts, the document and the advice, runs the commands that pages offer, and
- * compares the form's answers with the terminal's. It reads the page of `npm run build`, and lists all faults before it
- * fails. `node test/browser/links/run.js [PART...]` runs only the parts `answers`, `commands` or `links`.
+ * compares the form's answers with the terminal's. It also walks through the page at random. It reads the page of `npm run build`, and lists all faults before it
+ * fails. `node test/browser/links/run.js [PART...]` runs only the parts `answers`, `commands`, `links` or `walk`.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,6 +11,7 @@ import { launchChromium, TIMEOUT } from "../../../tooling/programs/chromium.js";
 import { compareAnswers } from "./answers.js";
 import { runCommands } from "./commands.js";
 import { followLinks } from "./follow-links.js";
+import { walkAtRandom } from "./walk.js";
 
 /**
  * @typedef {object} Tools
@@ -21,7 +22,7 @@ import { followLinks } from "./follow-links.js";
  * @property {string} folder in which commands run
  */
 
-const PARTS = { answers: compareAnswers, commands: runCommands, links: followLinks };
+const PARTS = { answers: compareAnswers, commands: runCommands, links: followLinks, walk: walkAtRandom };
 
 const asked = process.argv.slice(2);
 const folder = mkdtempSync(join(tmpdir(), "faultline-links-"));

@@ -53,6 +53,7 @@ describe("the page", () => {
     vi.stubGlobal("addEventListener", (name: string, listener: () => void) => {
       if (name === "hashchange") listeners.push(listener);
     });
+    vi.stubGlobal("history", { replaceState: (_: unknown, __: string, to: string) => (hash = to) });
     vi.stubGlobal("location", {
       protocol: "file:",
       hostname: "",
@@ -87,6 +88,32 @@ describe("the page", () => {
     await reported;
     expect(hash).toBe("#lesson?name=choose&from=7");
     expect(page.settings).toEqual({ name: "choose", from: "7" });
+  });
+
+  async function follow(address: string): Promise<void> {
+    location.hash = address;
+    await reported;
+  }
+
+  test("keeps the reader's question through the charts and through a link to another question", async () => {
+    const page = open("#needs");
+    page.set({ site1: "oslo", load: "900" });
+    const entered = page.linkTo("needs");
+    await follow("#figures?system=twelve-machines");
+    await follow("#needs?rto=1s");
+    expect(page.settings).toEqual({ rto: "1s", site1: "oslo", "site-aside": "" });
+    expect(page.linkTo("needs")).toBe(entered);
+  });
+
+  test("keeps added rows when a link lacks them, but not after the reader has removed them", async () => {
+    const page = open("#comparison?what-if=a");
+    await follow("#comparison");
+    expect(page.settings).toEqual({ modes: "main", "what-if": "a" });
+    await follow("#comparison?what-if=b");
+    expect(page.settings).toEqual({ "what-if": "a;b" });
+    page.set({ "what-if": undefined });
+    await reported;
+    expect(page.settings).toEqual({});
   });
 
   test("keeps the timeline's query and level in links, except in those to another finding and in a code", async () => {
