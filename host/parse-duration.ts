@@ -1,3 +1,4 @@
+import { toHalfWidth } from "./text/full-width.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND, type Duration } from "./time.ts";
 
 /** The units in which people write durations. Keyboards give the micro sign or the Greek letter, which look alike. */
@@ -34,7 +35,7 @@ const WORDS: ReadonlyMap<string, string> = new Map(
  * @param defaultUnit the unit of a bare number; without it, a bare number is not a duration
  */
 export function parseDuration(text: string, defaultUnit?: Duration): Duration | undefined {
-  const [, amount, name] = /^(\d{1,16}(?:\.\d+)?)\s*(\p{L}+)?$/u.exec(text.trim()) ?? [];
+  const [, amount, name] = /^(\d{1,16}(?:\.\d+)?)\s*(\p{L}+)?$/u.exec(toHalfWidth(text).trim()) ?? [];
   const unit = name === undefined ? defaultUnit : UNITS.get(WORDS.get(name.toLowerCase().replace(/s$/, "")) ?? name);
   return amount === undefined || unit === undefined ? undefined : Math.round(Number(amount) * unit);
 }

@@ -11,8 +11,12 @@ import { namesPlace } from "../runs/judge/naming/crash-stack.ts";
 
 type RunCounts = Pick<HuntOutcome, "runs" | "knownRuns">;
 
-/** Prints for each case that the user has named how many runs met its finding. */
-export function printKnown(out: Terminal, { known = [] }: Partial<Pick<HuntOutcome, "known">>): void {
+/** Prints what became of the findings of earlier hunts, and of each case that the user has named. */
+export function printKnown(
+  out: Terminal,
+  { known = [], gone = 0 }: Partial<Pick<HuntOutcome, "known" | "gone">>,
+): void {
+  if (gone > 0) printWrapped(out, `  ${out.say("hunt-gone", { gone })}`, "    ");
   for (const each of known) printWrapped(out, `  ${describeKnown(each, out.language)}`, "    ", out.yellow);
 }
 

@@ -17,6 +17,7 @@ export class FindingHistory {
   private earlier: readonly EarlierFinding[];
   private readonly known: KnownFindings;
   private readonly sightings: Sighting[] = [];
+  private readonly retried = new Set<Plan>();
   private runs = 0;
   /** The runs that could have shown a loss, and had no new finding. */
   private cleanRuns = 0;
@@ -35,6 +36,11 @@ export class FindingHistory {
     );
   }
 
+  /** Counts the earlier findings whose plans this hunt has run again without seeing them. */
+  countGone(): number {
+    return this.listUnseen().filter(({ plan }) => plan !== undefined && this.retried.has(plan)).length;
+  }
+
   /** Lists what the next hunt must try. */
   list(): EarlierFinding[] {
     const seen = this.sightings.map((sighting) => {
@@ -48,6 +54,7 @@ export class FindingHistory {
 
   count({ plan, run }: TriedPlan): void {
     this.runs++;
+    for (const { plan: own } of this.earlier) if (own !== undefined && isSamePlan(own, plan)) this.retried.add(own);
     // A plan that no longer fits the design would end every later hunt.
     if (run.verdict === "failed")
       this.earlier = this.earlier.map(({ plan: own, ...rest }) => ({

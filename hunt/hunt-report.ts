@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { build } from "../files/build.ts";
 import { FAULT_KINDS, toleratesKind } from "../topologies/definition/fault-model.ts";
 import { realProgramOf } from "../topologies/definition/real-program.ts";
-import { listAdvice, repeatCommand } from "./advice.ts";
+import { isResumed, listAdvice, repeatCommand } from "./advice.ts";
 import { describeFailure, listFindings, resultOfHunt } from "./describe-hunt.ts";
 import type { HuntOutcome, NewFinding } from "./hunt-design.ts";
 import { dataResult } from "../explain/data-result.ts";
@@ -140,6 +140,7 @@ function detailsOf(outcome: HuntOutcome): HuntDetails {
     hasEndedAtFinding: outcome.hasEndedAtFinding,
     problems,
     ...(outcome.pending.length > 0 && { pending: outcome.pending }),
+    ...(isResumed(request) && { resumed: { gone: outcome.gone } }),
     tolerated: FAULT_KINDS.filter((kind) => toleratesKind(faultModel, kind)),
     untried,
     untestedActions,

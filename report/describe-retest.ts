@@ -35,6 +35,15 @@ export function describeRetest(retest: CaseRetest, hasFailed: boolean, language:
   return [...new Set(texts)];
 }
 
+/** Names the run which stands for a case, so that the failure of another run is not blamed on a file that has passed. */
+export function nameCaseRun(file: string, entries: readonly SuiteReportEntry[], language: Language): string {
+  const run = entries.find((each) => each.case === file)?.retest?.run;
+  if (run === undefined) return file;
+  return "seed" in run
+    ? say(language, "case-run-seed", { file, seed: run.seed })
+    : say(language, "case-run-variant", { file, ...run });
+}
+
 /** Returns the command that replays the run which stands for a case: its own, a variant, or a seed. */
 export function caseReplay(
   file: string,

@@ -3,9 +3,8 @@ import { resolve } from "node:path";
 import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { fileReplay, shellWord } from "../../explain/replay-command.ts";
 import { nameHarm } from "../../explain/describe-data.ts";
-import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
-import type { RunReport } from "../../runs/run.ts";
 import { planSize } from "../../runs/shrink/items.ts";
+import { findAllowedHarm } from "../../runs/shrink/shrink-violation.ts";
 import type { Shrunk } from "../../runs/shrink/shrink.ts";
 import {
   carryNeed,
@@ -103,16 +102,6 @@ function noteOriginal(original: string, file: string, out: Terminal): void {
   printWrapped(out, `  ${out.say("shrink-original-kept", { file, original, word: shellWord(original) })}`, "  ");
 }
 
-/**
- * Returns the harm called `name` if the design allows it. Without a name, it returns the worst allowed harm, provided
- * that the run broke no promise.
- */
-function allowedHarmOf({ verdict, data }: RunReport, name: string | undefined): JudgedHarm | undefined {
-  return data.harms.find(
-    ({ harm, allowed }) => allowed && (name === undefined ? verdict !== "violated" : harm === name),
-  );
-}
-
 interface ShrinkRequest {
   readonly subject: Subject;
   /** The name of the finding or harm to keep, if the user has chosen one. */
@@ -152,7 +141,7 @@ async function shrinkAndSave(request: ShrinkRequest, shrinking: Shrinking, out: 
   const { plan, scenarioWord } = subject;
   const design = topologyOf(plan);
   const report = await runQuickly(design, plan);
-  const harm = allowedHarmOf(report, request.finding ?? subject.named);
+  const harm = findAllowedHarm(report, request.finding ?? subject.named);
   if (harm !== undefined) {
     out.write(`  ${out.say("shrink-keeps-harm", { title: out.say(`harm-${nameHarm(harm)}`) })}\n`);
     const small = await shrinkKeeping(plan, report, harm, shrinking);

@@ -1,7 +1,7 @@
 /** Recognises a system that was given in the place of a design. */
 import { statSync } from "node:fs";
 import JSON5 from "json5";
-import { toHalfWidth } from "../../checkers/text/full-width.ts";
+import { toHalfWidth } from "../../host/text/full-width.ts";
 import { namesWithin } from "../../evaluation/choice/system-fields.ts";
 import { isStandardSystem } from "../../evaluation/standard-systems.ts";
 import { shellWord } from "../../explain/replay-command.ts";

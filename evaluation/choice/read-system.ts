@@ -1,4 +1,4 @@
-import { toHalfWidth } from "../../checkers/text/full-width.ts";
+import { toHalfWidth } from "../../host/text/full-width.ts";
 import type { Message } from "../../host/text/message.ts";
 import { parseDuration } from "../../host/parse-duration.ts";
 import { MILLISECOND, type Duration } from "../../host/time.ts";

@@ -1,6 +1,6 @@
 /** Reads the parts of a system file that name sites. */
 
-import { toHalfWidth } from "../../checkers/text/full-width.ts";
+import { toHalfWidth } from "../../host/text/full-width.ts";
 import type { Duration } from "../../host/time.ts";
 import type { Mistake } from "../choice/read-system.ts";
 import { fieldAt, parseValue, rangeOf, SITE_FIELDS, valueText, type Field } from "../choice/system-fields.ts";

@@ -97,6 +97,7 @@ export type CommonFact =
       | { kind: "outage"; isOfReads: boolean; all: number; unanswered: number }
       | { kind: "slowest"; lasted: number; others: number; reads: number }
       | { kind: "whole-run"; all: number }
+      | { kind: "first-counted" }
       | { kind: "own-files"; hazard: "manifest" | "compaction" }
     >;
 
@@ -106,7 +107,7 @@ export type CommonFact =
  */
 export const MACHINE_FIELDS: ReadonlySet<string> = new Set(
   `host hosts from to node peer client other writer successor deleter sender senders server primary standby holder holders
-  candidate leader asked side otherSide subject processName otherProcessName`.split(/\s+/),
+  candidate leader rivals asked side otherSide subject processName otherProcessName`.split(/\s+/),
 );
 
 /** Returns a fact and all facts within it. */

@@ -2,10 +2,13 @@
 
 import { longestOutageOf } from "../../checkers/availability.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
+import { registerHistory } from "../../runs/judge/consistency/registers.ts";
 import { traceOfCall } from "../../runs/judge/operation-trace.ts";
 import { isAnswered } from "../../runs/metrics/answers.ts";
 import { metricOf } from "../../runs/metrics/catalogue.ts";
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
+import { listChangesInReads, listReadsBeforeFlush } from "../../runs/metrics/shared-files.ts";
+import { listTracedKinds } from "../../runs/metrics/traced.ts";
 import { is, recordsIn } from "../facts/events.ts";
 import { isTakeover } from "../facts/leaders.ts";
 import { clueAt, faultClues, Weight, type Clue } from "./clues.ts";
@@ -64,6 +67,7 @@ export function tellMeasure(run: ToldRun, metrics: RunMetrics, name: string): St
   const { clues, seen } =
     (stopped && followOutage(run, affected, findPeriod(run, affected, metrics, name))) ??
     (timed && followSlowest(run, affected, ofClients)) ??
+    followExample(run, name) ??
     followCourse(run, affected);
   const body = compose(run, { clues, why: undefined, seen }, MAX_STEPS);
   return { ...body, measure: name, title: titleOfMeasure(metrics, name) };
@@ -126,6 +130,37 @@ function followSlowest(
     ],
     seen: { kind: "slowest", lasted: to - from, others: others.length, reads: ofReplicas.length },
   };
+}
+
+/** Shows the first of the events or reads that a metric counts. */
+function followExample(run: ToldRun, name: string): Account | undefined {
+  const clues = listExampleClues(run, name);
+  return clues.length === 0 ? undefined : { clues, seen: { kind: "first-counted" } };
+}
+
+function listExampleClues(run: ToldRun, name: string): Clue[] {
+  const { operations, trace } = run;
+  if (name === "file-changes-in-reads") {
+    const [first] = listChangesInReads(trace.records, operations);
+    const change = trace.records[first?.change.index ?? -1];
+    return first === undefined ? [] : [...listSteps(run, first.read, false), ...clueAt(change, Weight.FIRST)];
+  }
+  if (name === "reads-before-flush") {
+    const registers = registerHistory(operations);
+    const [first] = listReadsBeforeFlush({ registers, observed: trace.records, all: operations });
+    const pair = operations.filter(
+      ({ key, value }) => first !== undefined && key === first.key && value === first.value,
+    );
+    const shown = pair.filter(({ index, readOnly }) => !readOnly || index === first?.index);
+    return shown.flatMap((each) => operationClue(run, each, Weight.FIRST));
+  }
+  const kinds = listTracedKinds(name);
+  const event = trace.records.find(({ data }) => kinds.some((kind) => kind === data.kind));
+  // The events of shared files follow from what another node has just written.
+  const cause = trace.records.findLast(
+    (each) => event !== undefined && each.index < event.index && each.host !== event.host && is(each, "file-written"),
+  );
+  return [...clueAt(run.machines.disks.length > 0 ? cause : undefined, Weight.FIRST), ...clueAt(event, Weight.FIRST)];
 }
 
 /** No single operation shows any other metric, so this only outlines the run. */

@@ -84,13 +84,16 @@ export class RunSequence {
     return { level, followed, matches, problems, rows, arrows, bars, lanes };
   }
 
-  /** Returns the number of events that have a row at a level. */
-  count(level: SequenceLevel, follow?: string): number {
-    if (level === "all") return this.run.records.length;
+  /** Returns the number of events that have a row at a level. A search without a match has no related events. */
+  count(level: SequenceLevel, follow?: string, scope?: SequenceOptions["scope"]): number {
+    if (level === "all") return this.run.records.filter(scope ?? (() => true)).length;
     const selected = this.following?.origin?.selected;
-    const countRows = (): number =>
-      this.select({ level, follow, selected }).rows.filter(({ kind }) => kind === "event").length;
-    return level === "distinct" ? (this.distinctCount ??= countRows()) : countRows();
+    const countRows = (): number => {
+      const { rows, matches } = this.select({ level, follow, selected, scope });
+      const isEmpty = level === "related" && follow !== undefined && matches === 0;
+      return isEmpty ? 0 : rows.filter(({ kind }) => kind === "event").length;
+    };
+    return level === "distinct" && scope === undefined ? (this.distinctCount ??= countRows()) : countRows();
   }
 
   describe(record: number, language: Language): RowText {

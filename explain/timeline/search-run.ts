@@ -19,7 +19,7 @@ type Matcher = (record: TraceRecord) => boolean;
 /** Searches the records of a run by their fields, their contents and the words that the timeline shows in any language. */
 export class RunSearch {
   private readonly run: IndexedRun;
-  /** The words of each record that a search has come to, in lower case. */
+  /** The words of each record that a search has come to. */
   private readonly texts: Readonly<Record<Language, string[]>> = { en: [], "zh-CN": [] };
   private readonly contents = new Map<unknown, string>();
   private stateChanges: ReadonlyMap<number, readonly Message[]> | undefined;
@@ -50,8 +50,10 @@ export class RunSearch {
     const words = values.map((value) => value.toLowerCase());
     const fits = testPatterns(values);
     switch (field) {
-      case undefined:
-        return (record) => contains(record, words[0] ?? "");
+      case undefined: {
+        const has = testPart(values[0] ?? "");
+        return (record) => contains(record, has);
+      }
       case "node":
         return ({ host }) => fits(host);
       case "kind":
@@ -119,19 +121,19 @@ export class RunSearch {
     // Wording every row of a long run takes seconds, and an English row has no Chinese that the Chinese row lacks.
     const searched = /\p{Script=Han}/u.test(sought) ? (["zh-CN"] as const) : languages;
     const states = mayNameState(sought) ? (this.stateChanges ??= findStateChanges(this.run.source)) : undefined;
-    const says = (words: Message): boolean =>
-      searched.some((each) => render(words, each).toLowerCase().includes(sought));
+    const has = testPart(words);
+    const says = (words: Message): boolean => searched.some((each) => has(render(words, each)));
     return (record) =>
       isLabelledWith(record, sought) ||
       states?.get(record.index)?.some(says) === true ||
-      this.contentOf(record).includes(sought) ||
-      searched.some((each) => this.textOf(record, each).includes(sought));
+      has(this.contentOf(record)) ||
+      searched.some((each) => has(this.textOf(record, each)));
   }
 
   private contentOf({ index }: TraceRecord): string {
     const body = this.run.contents.of(index)?.body;
     if (body === undefined) return "";
-    if (!this.contents.has(body)) this.contents.set(body, contentText(body).toLowerCase());
+    if (!this.contents.has(body)) this.contents.set(body, contentText(body));
     return this.contents.get(body) ?? "";
   }
 
@@ -139,7 +141,7 @@ export class RunSearch {
   private textOf(record: TraceRecord, language: Language): string {
     const describe = (): string => {
       const { sentence, reference, notes, content, place, label } = describeRecord(this.run, record, language);
-      return [`${sentence} · ${reference}`, ...notes, content, place, label].join("\n").toLowerCase();
+      return [`${sentence} · ${reference}`, ...notes, content, place, label].join("\n");
     };
     return (this.texts[language][record.index] ??= describe());
   }
@@ -185,20 +187,30 @@ function compares(found: number, comparison: SearchOperator, from: number, to: n
 }
 
 /** Searches the record's data. This is faster than rendering its sentence, and independent of the language. */
-function contains({ host, data }: TraceRecord, word: string): boolean {
-  if (host.toLowerCase().includes(word)) return true;
+function contains({ host, data }: TraceRecord, has: (text: string) => boolean): boolean {
+  if (has(host)) return true;
   for (const name in data) {
     const value = data[name];
-    if (typeof value === "string" && value.toLowerCase().includes(word)) return true;
+    if (typeof value === "string" && has(value)) return true;
   }
   return false;
 }
 
 /** Returns a test for the texts that equal one of the values, in any case. `*` matches any text. */
 function testPatterns(values: readonly string[]): (text: unknown) => boolean {
-  const escaped = values.map((value) => value.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll("*", ".*"));
-  const pattern = new RegExp(`^(${escaped.join("|")})$`, "iu");
+  const pattern = new RegExp(`^(${values.map(toPattern).join("|")})$`, "iu");
   return (text) => typeof text === "string" && pattern.test(text);
+}
+
+/** Returns a test for the texts that contain a word, in any case. `*` matches any text. */
+function testPart(word: string): (text: string) => boolean {
+  // A star at either end adds nothing, and would make the search quadratic.
+  const pattern = new RegExp(toPattern(word.replaceAll(/^\*+|\*+$/g, "")), "iu");
+  return (text) => pattern.test(text);
+}
+
+function toPattern(text: string): string {
+  return text.replaceAll(/[.+?^${}()|[\]\\]/g, String.raw`\$&`).replaceAll(/\*+/g, ".*");
 }
 
 /** The number and the time of a row match only as a whole, or a search for "2" would find most rows. */

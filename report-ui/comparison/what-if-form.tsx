@@ -157,8 +157,7 @@ function listChanges(design: Topology, parameters: readonly Parameter[], fields:
   return parameters.flatMap((parameter) => {
     const { name, type, usual } = parameter;
     const typed = type === "switch" ? fields.has(name) : (fields.get(name) as string).trim();
-    const written = type === "text" ? typed : String(typed).replaceAll(" ", "");
-    const { [name]: value = usual } = readChanges(design, [`${name}=${written}`]);
+    const { [name]: value = usual } = readChanges(design, [`${name}=${typed}`]);
     return value === usual ? [] : writeChange(parameter, value);
   });
 }

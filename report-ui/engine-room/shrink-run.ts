@@ -3,7 +3,7 @@ import { PreparedDatabases } from "../../runs/load/prepared-database.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { selectFinding } from "../../runs/scenario.ts";
 import { planSize } from "../../runs/shrink/items.ts";
-import { shrinkViolation } from "../../runs/shrink/shrink-violation.ts";
+import { findAllowedHarm, shrinkViolation } from "../../runs/shrink/shrink-violation.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { runPlan } from "../../scenarios/definition/run-plan.ts";
 import type { ShrinkProgress } from "./messages.ts";
@@ -21,15 +21,15 @@ export interface ShrinkSurroundings {
   readonly onProgress: (progress: ShrinkProgress) => void;
 }
 
-/** Thrown if the run to shrink violates no promise. */
+/** Thrown if the run to shrink has nothing to keep. */
 export class NoViolationError extends Error {
   override readonly name = "NoViolationError";
 }
 
 /**
- * Returns the smallest plan found that violates the same promise.
+ * Returns the smallest plan found that violates the same promise, or that has the same allowed harm.
  *
- * @param kind of the finding to keep; by default, the most important one
+ * @param kind of the finding or the harm to keep; by default, the most important one
  * @throws NoViolationError
  */
 export async function shrinkRun(
@@ -40,8 +40,9 @@ export async function shrinkRun(
   const databases = new PreparedDatabases();
   const first = await runPlan(plan, { drain, databases });
   const expectation = scenarios.get(plan.scenario)?.expectations.get(plan.topology) ?? { kind: "holds" };
-  const finding = first.findings.find((each) => each.kind === kind) ?? selectFinding(first.findings, expectation);
-  if (first.verdict !== "violated" || finding === undefined) throw new NoViolationError("this run has no violation");
+  const violation = first.findings.find((each) => each.kind === kind) ?? selectFinding(first.findings, expectation);
+  const finding = findAllowedHarm(first, kind) ?? (first.verdict === "violated" ? violation : undefined);
+  if (finding === undefined) throw new NoViolationError("this run has neither a violation nor a harm");
   let smallest = plan;
   const begun = now();
   let reported = begun;

@@ -62,7 +62,10 @@ export function HuntHead({ report, hunt }: { readonly report: SuiteReport; reado
         {repeat !== null && (
           <>
             {" · "}
-            <CopyButton label={page.say("hunt-page-copy-repeat")} text={() => repeat} />
+            <CopyButton
+              label={page.say(hunt.resumed ? "hunt-page-copy-resume" : "hunt-page-copy-repeat")}
+              text={() => repeat}
+            />
           </>
         )}
       </p>
@@ -96,6 +99,7 @@ function listNotes({ verdict, ended, known = [] }: SuiteReport, hunt: HuntSummar
   const notes = [
     ...(verdict === "failed" ? [failure ? render(failure, language) : say(language, "results-unreliable")] : []),
     ...(ended === "interrupted" ? [say(language, "hunt-page-interrupted")] : []),
+    ...(hunt.resumed !== undefined && hunt.resumed.gone > 0 ? [say(language, "hunt-gone", hunt.resumed)] : []),
     ...(verdict === "undecided" ? listDoubts(hunt, language) : []),
     ...listLimitsOfHunt(hunt, language).flatMap((limit) => (limit.isMajor ? limitText(limit, language) : [])),
     ...(unfinished === undefined ? [] : [unfinished]),

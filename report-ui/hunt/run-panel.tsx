@@ -39,8 +39,8 @@ export function RunPanel({ design, run, origin: { scenario, seed }, finding }: P
   const hasLog = overview !== undefined && overview.log.length > 0;
   const showsLog = hasLog && page.settings["view"] === "log";
   const facts = overview && [
-    counted("node", overview.machines.nodes.length, language),
-    counted("operation", overview.operations.length, language),
+    counted("node", overview.size.nodes, language),
+    counted("operation", overview.size.operations, language),
     counted("fault", overview.faults.length, language),
   ];
   return (

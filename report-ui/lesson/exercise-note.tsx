@@ -8,8 +8,9 @@ export function ExerciseNote({ name }: { readonly name: string }) {
   const page = usePage();
   const exercise = useLessons().find(({ id }) => id === name)?.exercise;
   if (exercise === undefined) return null;
-  // The reader may have gone on to another challenge.
-  const isCurrent = exercise.challenge === page.settings["challenge"];
+  // The reader may have gone on to another challenge, or to other requests.
+  const isCurrent =
+    exercise.challenge === page.settings["challenge"] && exercise.requests === page.settings["requests"];
   return (
     <p class="lesson-task">
       {isCurrent && (

@@ -67,7 +67,14 @@ export function LessonDeck({ lessons, lesson }: Props) {
         {each.design && (
           <p class="lesson-design">{page.say("lesson-same-plan", { design: tellIn(language, each.design.title) })}</p>
         )}
-        <SlideText lesson={lesson} slide={each} answered={answered} onAnswer={onAnswer} />
+        {/* The key closes the folds of the last slide. A handout is for readers who have not answered yet. */}
+        <SlideText
+          key={each.id}
+          lesson={lesson}
+          slide={each}
+          answered={isPrinting ? undefined : answered}
+          onAnswer={onAnswer}
+        />
       </div>
       {each.kind === "comparison" && found && <Compared lesson={lesson} found={found} />}
     </div>
@@ -258,7 +265,8 @@ function useClicker(step: (by: 1 | -1) => void, fits: () => boolean): void {
       if (way === undefined || event.defaultPrevented || event.ctrlKey || event.metaKey || event.altKey) return;
       const isIn = (selector: string): boolean => target instanceof Element && target.closest(selector) !== null;
       if (key === " " && isIn("button, summary, input")) return;
-      if (key.startsWith("Arrow") && isIn("input, select, [role=region]")) return;
+      const isScrolling = target instanceof Element && isIn("[role=region]") && target.scrollWidth > target.clientWidth;
+      if (key.startsWith("Arrow") && (isIn("input, select") || isScrolling)) return;
       // In a small window, the keyboard must still be able to scroll.
       if ((key === "ArrowDown" || key === "ArrowUp") && !fits()) return;
       event.preventDefault();

@@ -1,5 +1,6 @@
 import { useComputed, useSignal } from "@preact/signals";
 import { useEffect, useRef } from "preact/hooks";
+import { parseValue } from "../../evaluation/choice/system-fields.ts";
 import { designName, modeName, fullName } from "../../messages/design-names.ts";
 import { scenarioSummary, topologySummary } from "../../messages/catalogue.ts";
 import { titleMessage } from "../../explain/describe-problem.ts";
@@ -127,8 +128,7 @@ function SeedForm() {
 }
 
 function seedOf(text: string): number | undefined {
-  const value = /^\d{1,12}$/.test(text.trim()) ? Number(text) : NaN;
-  return value <= MAX_SEED ? value : undefined;
+  return parseValue({ path: "seed", kind: "whole", min: 0, max: MAX_SEED }, text);
 }
 
 function nameOf(topology: string, { language: { value: language } }: Page): string {

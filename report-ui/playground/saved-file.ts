@@ -8,10 +8,11 @@ export interface SavedFile {
   readonly text: string;
 }
 
-/** Saves a run in a file for `faultline replay`: as a case if it has a finding, otherwise as a plan. */
-export function savedFile({ plan, build, fingerprint, verdict, findings }: RunOutcome): SavedFile {
+/** Saves a run in a file for `faultline replay`: as a case of the finding that its story tells, otherwise as a plan. */
+export function savedFile({ plan, build, fingerprint, verdict, findings, recording }: RunOutcome): SavedFile {
   const name = `${fileStem(plan)}.json`;
-  const [finding] = findings;
+  const story = recording?.story;
+  const finding = story === undefined ? findings[0] : findings.find(({ kind }) => kind === story.finding);
   if (verdict !== "violated" || finding === undefined) return { name, text: toJson(plan) };
   const { kind, claim } = finding;
   const found: Case = {

@@ -28,8 +28,6 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
   const { view } = page.run;
   // A link may ask for a finding that the run lacks, which a command would refuse.
   const told = outcome === undefined ? opened : { ...opened, finding: topicOf(outcome) };
-  const story = outcome?.recording?.story;
-  const isShrinkable = outcome?.verdict === "violated" && (story === undefined || story.finding !== undefined);
   return (
     <div class="run-bar">
       {outcome !== undefined && (
@@ -50,17 +48,7 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
       <div class="run-actions">
         <CopyButton label={page.say("run-copy-code")} text={() => page.momentCode(screen)} />
         <CopyButton label={page.say("run-copy-command")} text={() => replayLine(told, page)} />
-        {outcome !== undefined && (
-          <button
-            type="button"
-            onClick={() => {
-              const { name, text } = savedFile(outcome);
-              download(name, text);
-            }}
-          >
-            {page.say("run-save")}
-          </button>
-        )}
+        {outcome !== undefined && <SaveButton outcome={outcome} />}
         {view !== undefined && (
           <button
             type="button"
@@ -72,10 +60,30 @@ export function RunBar({ opened, screen }: { readonly opened: OpenedRun; readonl
             {page.say("run-perfetto")}
           </button>
         )}
-        {isShrinkable && !isOwnDesign(topology) && <Shrink opened={opened} outcome={outcome} />}
+        {outcome !== undefined && !isOwnDesign(topology) && <Shrink opened={opened} outcome={outcome} />}
       </div>
       {outcome !== undefined && isOwnDesign(topology) && <RecordedNote opened={told} />}
     </div>
+  );
+}
+
+/** Only a case can name its finding, so the command that replays a saved file names the topic of the story too. */
+function SaveButton({ outcome }: { readonly outcome: RunOutcome }) {
+  const page = usePage();
+  const saved = useSignal<string | undefined>(undefined);
+  const save = (): void => {
+    const { name, text } = savedFile(outcome);
+    download(name, text);
+    saved.value = name;
+  };
+  const opened = { subject: { plan: outcome.plan }, file: saved.value, finding: topicOf(outcome) };
+  return (
+    <>
+      <button type="button" class="run-save" onClick={save}>
+        {page.say("run-save")}
+      </button>
+      {saved.value !== undefined && <code class="run-saved">{replayLine(opened, page)}</code>}
+    </>
   );
 }
 
@@ -85,6 +93,7 @@ export function RunWarnings({ opened, outcome }: { readonly opened: OpenedRun; r
   return (
     <>
       <Disagreement opened={opened} />
+      <MissingStory opened={opened} outcome={outcome} />
       {outcome.verdict === "excused" && <p class="warn">{page.say("told-excused")}</p>}
       {outcome.failure !== undefined && <p class="bad">{outcome.failure}</p>}
       {outcome.verdict === "unknown" &&
@@ -99,6 +108,21 @@ export function RunWarnings({ opened, outcome }: { readonly opened: OpenedRun; r
         </p>
       )}
     </>
+  );
+}
+
+/** The recording of a user's design may lack the story of a second finding. The page then tells the first, and says so. */
+function MissingStory({ opened, outcome }: { readonly opened: OpenedRun; readonly outcome: RunOutcome }) {
+  const page = usePage();
+  const { finding: asked } = opened;
+  const { findings, data, plan, recording } = outcome;
+  const isFound = findings.some(({ kind }) => kind === asked) || data.harms.some(({ harm }) => harm === asked);
+  const isTold = [recording?.story?.finding, recording?.story?.harm?.harm].some((topic) => topic === asked);
+  if (!isOwnDesign(plan.topology) || !isFound || isTold) return null;
+  return (
+    <p class="run-warning" role="note">
+      {page.say("own-no-story")} <code>{replayLine(opened, page)}</code>
+    </p>
   );
 }
 
@@ -194,6 +218,14 @@ function Strike({ fault: { strike } }: { readonly fault: FaultReport }) {
   );
 }
 
+/** Returns the violation or the allowed harm that shrinking keeps: that of the story, or else the worst of the run. */
+function findShrinkTopic({ verdict, findings, data, recording }: RunOutcome): string | undefined {
+  const violations = verdict === "violated" ? findings.map(({ kind }) => kind) : [];
+  const topics: string[] = [...violations, ...data.harms.flatMap(({ harm, allowed }) => (allowed ? harm : []))];
+  const { finding, harm } = recording?.story ?? {};
+  return topics.find((topic) => topic === finding) ?? topics.find((topic) => topic === harm?.harm) ?? topics[0];
+}
+
 /**
  * Searches for the smallest plan that shows the finding of the story, and opens it. The reader can stop the search at any
  * time.
@@ -201,7 +233,7 @@ function Strike({ fault: { strike } }: { readonly fault: FaultReport }) {
 function Shrink({ opened, outcome }: { readonly opened: OpenedRun; readonly outcome: RunOutcome }) {
   const page = usePage();
   const { plan } = outcome;
-  const finding = outcome.recording?.story?.finding;
+  const finding = findShrinkTopic(outcome);
   const state = useSignal<"idle" | "running" | "stopping" | "none">("idle");
   const progress = useSignal<ShrinkProgress | undefined>(undefined);
   const refusal = useSignal<string | undefined>(undefined);
@@ -225,6 +257,7 @@ function Shrink({ opened, outcome }: { readonly opened: OpenedRun; readonly outc
     },
     [opened],
   );
+  if (finding === undefined) return <span class="hint">{page.say("smaller-nothing")}</span>;
   if (state.value === "idle" || state.value === "none") {
     return (
       <>

@@ -1,5 +1,6 @@
 import { useMemo } from "preact/hooks";
 import { claimStatement } from "../../report/describe-claim.ts";
+import { nameCaseRun } from "../../report/describe-retest.ts";
 import { colourOf } from "../../topologies/families.ts";
 import { fullName } from "../../messages/design-names.ts";
 import { claimsShownBy } from "../../report/document/claim-lead.ts";
@@ -79,7 +80,11 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
       <div class="run-name" data-colour={colourOf(topology)}>
         <span>
           <b title={topology}>{fullName(topology, page.language.value)}</b> · {scenario} ·{" "}
-          {opened.file ?? <span class="run-seed">{origin}</span>}
+          {opened.file === undefined ? (
+            <span class="run-seed">{origin}</span>
+          ) : (
+            nameCaseRun(opened.file, page.report?.entries ?? [], page.language.value)
+          )}
         </span>
         {screen === "timeline" && outcome !== undefined && hasTitle && (
           <span class="run-whole">

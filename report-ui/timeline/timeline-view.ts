@@ -102,6 +102,11 @@ export class TimelineView {
     return this.opened.value.length > 0 || this.pinned.value.length > 0;
   }
 
+  /** Returns the number of events that a level has within the chosen period. */
+  count(level: SequenceLevel): number {
+    return this.model.count(level, this.run.choice.value.follow, this.scope);
+  }
+
   /** Whether a write is the followed one, or one of the followed key. */
   follows({ key, value }: Pair): boolean {
     const { subject } = this;
@@ -225,10 +230,14 @@ export class TimelineView {
   }
 
   private selectRows(pinned: readonly number[]): Sequence {
-    const { follow, origin, period } = this.run.choice.value;
-    const scope = period && (({ time }: TraceRecord) => time >= period[0] && time <= period[1]);
+    const { follow, origin } = this.run.choice.value;
     const [level, opened] = [this.level.value, this.opened.value];
-    return this.model.select({ follow, selected: origin, level, opened, pinned, scope });
+    return this.model.select({ follow, selected: origin, level, opened, pinned, scope: this.scope });
+  }
+
+  private get scope(): ((record: TraceRecord) => boolean) | undefined {
+    const { period } = this.run.choice.value;
+    return period && (({ time }) => time >= period[0] && time <= period[1]);
   }
 }
 

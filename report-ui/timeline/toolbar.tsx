@@ -8,7 +8,7 @@ export function Toolbar({ view }: { readonly view: TimelineView }) {
   const { problems, matches, level: chosen } = view.sequence.value;
   const { follow, origin, period } = view.run.choice.value;
   // The events without repeats are not counted, because finding repeats would double the time to open a long run.
-  const related = useMemo(() => view.model.count("related", follow), [view, follow, origin]);
+  const [related, all] = useMemo(() => [view.count("related"), view.count("all")], [view, follow, origin, period]);
   return (
     <div class="timeline-tools">
       <FollowBox view={view} />
@@ -22,7 +22,7 @@ export function Toolbar({ view }: { readonly view: TimelineView }) {
               checked={level === chosen}
               onChange={() => view.setLevel(level)}
             />
-            {view.say(`timeline-level-${level}`, { count: level === "all" ? view.run.records.length : related })}
+            {view.say(`timeline-level-${level}`, { count: level === "all" ? all : related })}
           </label>
         ))}
       </fieldset>

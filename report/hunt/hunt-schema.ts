@@ -42,6 +42,8 @@ export const huntSchema = v.strictObject({
   problems: v.pipe(v.array(problem), v.readonly()),
   /** Why the hunt must go on before it can pass. Missing if it need not. */
   pending: v.exactOptional(v.pipe(v.array(message), v.readonly())),
+  /** Present if the hunt was resumed. `gone` counts the findings of earlier hunts that it tried again, and did not see. */
+  resumed: v.exactOptional(v.strictObject({ gone: count })),
   /** The kinds of faults in the design's fault model; null if they were not recorded. */
   tolerated: v.nullable(names),
   untried: rows({ scenario: v.string(), reason: v.picklist(["not-possible", "beyond-model", "no-engine"]) }),

@@ -7,6 +7,7 @@ import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import { isEvent } from "../../runs/events.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
+import { SERVICES } from "../../topologies/definition/placement.ts";
 import { layOutCase, type CaseLanes } from "./case-lanes.ts";
 
 const MAX_LOG_LINES = 3000;
@@ -41,6 +42,8 @@ export interface PlottedOperation extends NamedSpan, Pick<RecordedOperation, "ou
 
 export interface RunOverview {
   readonly machines: Machines;
+  /** The size of the case, without services such as the coordinator, and without the final reads. */
+  readonly size: { readonly nodes: number; readonly operations: number };
   readonly operations: readonly PlottedOperation[];
   /** The faults that made a difference, in the order of their beginnings. */
   readonly faults: readonly NamedSpan[];
@@ -58,6 +61,10 @@ export function overviewOf({ recording, plan, faults, time: end }: RunOutcome): 
   const kept = keepAround(log, decisiveStep(story)?.time ?? end);
   return {
     machines,
+    size: {
+      nodes: machines.nodes.filter((node) => SERVICES.every((service) => service !== node)).length,
+      operations: operations.filter(({ by }) => by === "client").length,
+    },
     operations: operations
       .filter(({ by }) => by !== "preparation")
       .map(({ op, f, invoked, returned, outcome }) => ({

@@ -1,6 +1,6 @@
 import { isChange, leftBy } from "../../checkers/registers.ts";
 import { identityOf } from "../../checkers/support/identity.ts";
-import type { HistoryValue } from "../../checkers/history.ts";
+import type { HistoryValue, Operation } from "../../checkers/history.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import { isEvent, asDeclared, type TraceKind, type EventOf } from "../events.ts";
 import { traceOfRead } from "../judge/operation-trace.ts";
@@ -51,20 +51,32 @@ export const sharedFiles: MetricGroup = {
     changesOf(run, readers, add);
     const replaced = run.realProgram?.cleanupTimes ?? listDeletions(run);
     if (replaced !== undefined) add("files-replaced", countAmongReads(replaced, run));
-    add("reads-before-flush", readsBeforeFlush(run));
+    add("reads-before-flush", listReadsBeforeFlush(run).length);
     if (readers.size > 0) opensOf(run.observed, readers, add);
   },
 };
 
 function changesOf({ observed, operations }: MeasuredRun, readers: ReadonlySet<string>, add: Add): void {
-  const reads = operations.filter(({ role, readOnly }) => role === "replica" && readOnly);
-  const changes = observed.filter(({ data }) => CHANGES.has(asDeclared(data).kind));
-  const under = changes.filter(({ time }) =>
-    reads.some(({ invoked, completed }) => invoked <= time && time <= completed),
-  );
+  const changes = observed.filter(isFileChange);
   add("file-changes", changes.length);
-  add("file-changes-in-reads", under.length);
+  add("file-changes-in-reads", listChangesInReads(changes, operations).length);
   add("reader-file-changes", changes.filter(({ host }) => readers.has(host)).length);
+}
+
+function isFileChange({ data }: TraceRecord): boolean {
+  return CHANGES.has(asDeclared(data).kind);
+}
+
+/** Pairs each change of a file with the first read of a replica that was under way meanwhile. */
+export function listChangesInReads(
+  records: readonly TraceRecord[],
+  operations: readonly RecordedOperation[],
+): { readonly change: TraceRecord; readonly read: RecordedOperation }[] {
+  const reads = operations.filter(({ role, readOnly }) => role === "replica" && readOnly);
+  return records.filter(isFileChange).flatMap((change) => {
+    const read = reads.find(({ invoked, completed }) => invoked <= change.time && change.time <= completed);
+    return read === undefined ? [] : { change, read };
+  });
 }
 
 /** Returns when an engine deleted a file; undefined if no node opened an engine. */
@@ -79,9 +91,13 @@ function countAmongReads(times: readonly number[], { operations }: MeasuredRun):
   return times.filter((time) => first <= time && time <= last).length;
 }
 
-/** Counts reads that found a write which was not in the files of their version: it came from a log, or from memory. */
-function readsBeforeFlush({ registers, observed, all }: MeasuredRun): number {
-  if (!all.some(({ role, readOnly }) => role === "replica" && readOnly)) return 0;
+/** Lists the reads that found a write which was not in the files of their version: it came from a log, or from memory. */
+export function listReadsBeforeFlush({
+  registers,
+  observed,
+  all,
+}: Pick<MeasuredRun, "registers" | "observed" | "all">): Operation[] {
+  if (!all.some(({ role, readOnly }) => role === "replica" && readOnly)) return [];
   const positions = new Map<string, number>();
   for (const change of registers) {
     if (!isChange(change) || change.position === undefined) continue;
@@ -98,7 +114,7 @@ function readsBeforeFlush({ registers, observed, all }: MeasuredRun): number {
     const position = positions.get(nameOf(key, value));
     const version = (traceOfRead({ ...operation, key }, observed)?.data as EventOf<"get-served"> | undefined)?.version;
     return position !== undefined && position > (flushed.get(version) ?? Infinity);
-  }).length;
+  });
 }
 
 function nameOf(key = "", value: HistoryValue): string {

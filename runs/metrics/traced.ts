@@ -40,6 +40,11 @@ const TRACED: readonly AnyTracedMetric[] = [
   { name: "changes-noticed", unit: "count", better: undefined, events: ["change-noticed"] },
 ];
 
+/** Returns the kinds of the events from which a metric comes; none if it has another source. */
+export function listTracedKinds(metric: string): readonly TraceKind[] {
+  return TRACED.find(({ name }) => name === metric)?.events ?? [];
+}
+
 /** Metrics that count trace events, or collect a number from them. */
 export const traced: MetricGroup = {
   metrics: TRACED,

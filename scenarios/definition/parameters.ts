@@ -1,6 +1,7 @@
 /** The switches and settings of a design, and how the name of a variant writes their values. */
 
 import { parseDuration } from "../../host/parse-duration.ts";
+import { toHalfWidth } from "../../host/text/full-width.ts";
 import { MICROSECOND, MILLISECOND, MINUTE, SECOND } from "../../host/time.ts";
 import {
   expandSetting,
@@ -94,9 +95,10 @@ type Units = readonly (readonly [name: string, size: number])[];
 const TIME_UNITS: Units = Object.entries({ h: 60 * MINUTE, s: SECOND, ms: MILLISECOND, us: MICROSECOND, ns: 1 });
 const SIZE_UNITS: Units = Object.entries({ GiB: 1 << 30, MiB: 1 << 20, KiB: 1 << 10, B: 1 });
 
-function readValue({ type, unit }: Parameter, written: string): SettingValue | undefined {
+function readValue({ type, unit }: Parameter, typed: string): SettingValue | undefined {
+  if (type === "text") return typed;
+  const written = toHalfWidth(typed).replaceAll(" ", "");
   if (type === "switch") return ["true", "false"].includes(written) ? written === "true" : undefined;
-  if (type === "text") return written;
   // A negative value is read too, so that it is refused for its range and not for its form.
   const amount = readAmount(unit, written.replace(/^-/, ""));
   return amount !== undefined && amount > 0 && written.startsWith("-") ? -amount : amount;

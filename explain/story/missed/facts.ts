@@ -4,7 +4,7 @@ import type { Change, Content, EventFact, Received } from "../fact.ts";
 import type { Bearing } from "../steps/stopped-messages.ts";
 import type { CopyLoss, HoldingState } from "./holdings.ts";
 
-export type Lead = Readonly<{ kind: "lead"; epoch: number | undefined; isTerm: boolean }>;
+export type Lead = Readonly<{ kind: "lead"; epoch: number | undefined; isTerm: boolean; isPrimary: boolean }>;
 
 export type TookOver = Readonly<{
   kind: "took-over";

@@ -11,7 +11,7 @@ import type { Deposed, Lead, TookOver } from "./facts.ts";
 import type { Answer } from "./holdings.ts";
 
 export function leadOf({ epoch, begin }: Reign): Lead {
-  return { kind: "lead", epoch, isTerm: "term" in begin.data };
+  return { kind: "lead", epoch, isTerm: "term" in begin.data, isPrimary: is(begin, "epoch-began") };
 }
 
 /** @param lacks the story's change, if the new leader does not have it */

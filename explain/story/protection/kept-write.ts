@@ -118,7 +118,9 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
   );
   const read = back && readFrom(back);
   if (back === undefined || read === undefined) return undefined;
-  if (!isDown(fault)) return protection(run, written, read, { how: "outlasted" }, [...struck, protecting(back)]);
+  // The end of a fault is nothing that the design does, so no step is marked as its protection.
+  if (!isDown(fault))
+    return protection(run, written, read, { how: "outlasted" }, [...struck, ...clueAt(back, Weight.ESSENTIAL)]);
   const regained = own.filter(({ index, time }) => index > back.index && time <= read.completed);
   const replayed = regained.findLast(
     ({ data }) => data.kind === "key-replayed" && data.key === lineage.place.key && data.value === version.value,

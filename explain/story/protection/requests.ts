@@ -71,7 +71,7 @@ export function* findOvertakenWrites(run: SafeRun, isStruck: RequestFilter): Gen
   }
 }
 
-/** A moment at which data was at risk, and what the design did about it. One of its clues has `protects`. */
+/** A moment at which data was at risk, and what the design did about it. If a step of the design did, its clue has `protects`. */
 export interface Protection extends Trail {
   readonly why: Safeguard & Fact;
   /** The write that was at risk. The record of its copies supplies the steps that lead to its acknowledgement. */

@@ -60,8 +60,9 @@ export const COPY_WORDINGS: Wordings<CopyFact> = {
   "wrote-twice": (fact) => phrase(fact.isAnew ? "wrote-anew" : "wrote-twice", fact),
 };
 
-function wordLead({ epoch, isTerm }: Lead): Part {
+function wordLead({ epoch, isTerm, isPrimary }: Lead): Part {
   if (epoch === undefined) return phrase("cluster-leader");
+  if (isPrimary) return phrase("cluster-primary-of", { epoch });
   // Only epochs are shown by their ranks.
   return isTerm ? phrase("cluster-leader-of-term", { term: epoch }) : phrase("cluster-leader-of", { epoch });
 }

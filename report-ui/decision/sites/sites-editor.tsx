@@ -1,4 +1,5 @@
 import { MAX_SITES } from "../../../evaluation/sites/read-sites.ts";
+import { parseDuration } from "../../../host/parse-duration.ts";
 import { usePage, type Page } from "../../shell/page.ts";
 import { TextField } from "../text-field.tsx";
 import {
@@ -163,7 +164,7 @@ function RoundTrips({ draft: { sites }, mistake, edit }: Props) {
   const page = usePage();
   const store = (place: number, other: number, text: string): void => {
     // `ping` prints milliseconds.
-    const trip = /^[\d.]+$/.test(text) ? `${text}ms` : text;
+    const trip = parseDuration(`${text}ms`) === undefined ? text : `${text}ms`;
     edit((now) => withSite(now, place, { trips: now.sites[place]?.trips.with(other, trip) ?? [] }));
   };
   return (

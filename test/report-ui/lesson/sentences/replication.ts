@@ -197,7 +197,7 @@ export const REPLICATION: Readonly<Record<string, Sentences>> = {
     data: "allowed",
     steps: {
       "leased: the leader answers without asking": (slide) => {
-        expect(slide.client("alice")).toEqual("read x=old ok");
+        expect(slide.client("bob")).toEqual("read x=old ok");
         expect(slide.decisions("read-index")).toEqual([]);
       },
       "stopped: the leader is cut off and suspended": (slide) => {
