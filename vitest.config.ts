@@ -52,7 +52,7 @@ export default defineConfig({
         description: "Takes more than about three seconds, so only the second tier of the gate runs it.",
       },
     ],
-    // Hunts would otherwise write their page into the checkout, and a test could get the survey of another.
+    // Hunts would otherwise write their page into the checkout, and a test could get the profile of another.
     env: { FAULTLINE_HUNT_PAGE: "off", FAULTLINE_CACHE: "off" },
     setupFiles: ["test/support/property-seed.ts"],
     // Load modules once per worker rather than once per test file, which took a sixth of the time.

@@ -24,13 +24,13 @@ const record = Buffer.alloc(RECORD, 7);
  * Keep a reference to the real function, because strict mode hides it from simulated code, including the benchmark's
  * body.
  */
-const processorTime = process.cpuUsage.bind(process);
+const cpuTime = process.cpuUsage.bind(process);
 
 /**
- * Returns the processor time of this process since `begin`, in seconds. Other programs on the machine do not affect it.
+ * Returns the CPU time of this process since `begin`, in seconds. Other programs on the machine do not affect it.
  */
 function secondsSince(begin: NodeJS.CpuUsage): number {
-  const { user, system } = processorTime(begin);
+  const { user, system } = cpuTime(begin);
   return (user + system) / 1e6;
 }
 
@@ -51,7 +51,7 @@ async function virtual(prepare: number, body: (handle: FileHandle) => Promise<vo
       const handle = await host.fs("local").open("/file", OpenFlag.READ_WRITE | OpenFlag.CREATE);
       for (let at = 0; at < prepare; at++) await handle.write(page, 0, PAGE, at * PAGE);
       await handle.sync();
-      const begin = processorTime();
+      const begin = cpuTime();
       await body(handle);
       time = secondsSince(begin);
     },
@@ -67,7 +67,7 @@ function plain(prepare: number, body: (volume: Volume, descriptor: number) => vo
   const volume = new Volume();
   const descriptor = volume.openSync("/file", "w+");
   for (let at = 0; at < prepare; at++) volume.writeSync(descriptor, page, 0, PAGE, at * PAGE);
-  const begin = processorTime();
+  const begin = cpuTime();
   body(volume, descriptor);
   return Promise.resolve(OPERATIONS / secondsSince(begin));
 }

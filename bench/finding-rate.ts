@@ -1,10 +1,10 @@
-/** Estimates findings per processor minute, with intervals of 95 %. It takes the findings of a mistake for a Poisson process. */
+/** Estimates findings per CPU minute, with intervals of 95 %. It takes the findings of a mistake for a Poisson process. */
 import { total } from "../runs/results/tested.ts";
 
 /** What all hunts have had of one mistake. */
 export interface Exposure {
   readonly findings: number;
-  /** The processor time for which the mistake was switched on. */
+  /** The CPU time for which the mistake was switched on. */
   readonly minutes: number;
   readonly hunts: number;
   /** The hunts with at least one finding. */

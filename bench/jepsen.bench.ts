@@ -31,7 +31,7 @@ const options = readOptions(USAGE, {
   "no-controls": { type: "boolean", default: false },
 });
 
-/** The limit of processor time interrupts a hunt, which makes it undecided. It must have no other reason for that verdict. */
+/** The limit of CPU time interrupts a hunt, which makes it undecided. It must have no other reason for that verdict. */
 function hasPassed({ verdict, interrupted, undecided }: TimedHunt): boolean {
   return verdict === "undecided" && interrupted && undecided.length === 0;
 }

@@ -33,8 +33,8 @@ export function rate(perSecond: number): string {
   return perSecond >= 1e6 ? `${(perSecond / 1e6).toFixed(2)} M/s` : `${(perSecond / 1e3).toFixed(1)} k/s`;
 }
 
-/** Returns the processor time that all threads of this process have used so far. */
-export function processorSeconds(): number {
+/** Returns the CPU time that all threads of this process have used so far. */
+export function cpuSeconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1e6;
 }

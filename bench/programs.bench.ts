@@ -1,5 +1,5 @@
 /**
- * Measures how many seeds of a small express test `faultline/node` runs in a second of processor time, with all threads
+ * Measures how many seeds of a small express test `faultline/node` runs in a second of CPU time, with all threads
  * and the warm-up counted: `npm run bench programs [SEEDS]`.
  */
 import { strictEqual } from "node:assert";
@@ -7,7 +7,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { simulate, type Sim } from "../programs/node/index.ts";
-import { print, processorSeconds } from "./measure.ts";
+import { print, cpuSeconds } from "./measure.ts";
 
 const WANTED = 20;
 
@@ -31,9 +31,9 @@ if (!existsSync(join(examples, "node_modules/express"))) {
   if (status !== 0) throw new Error(`npm ci in ${examples} failed; the benchmark needs express`);
 }
 
-const before = processorSeconds();
+const before = cpuSeconds();
 await simulate({ seeds, nodes: { bank: { file: join(examples, "bank/server.mjs") } } }, countsOnce);
-const rate = seeds / (processorSeconds() - before);
+const rate = seeds / (cpuSeconds() - before);
 
 console.log(`express and fetch, ${seeds} seeds, Node ${process.versions.node}`);
 print([

@@ -14,7 +14,7 @@ import { fullLoad, LOAD_CLIENTS, type Load } from "../runs/load/load.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn } from "../runs/run.ts";
 import { topologies } from "../topologies/families.ts";
-import { processorSeconds } from "./measure.ts";
+import { cpuSeconds } from "./measure.ts";
 import { refuse } from "./options.ts";
 
 const TOLERANCE = 0.25;
@@ -60,14 +60,14 @@ for (const name of options.system) {
     const estimate = Number(experiment.values(await run(experiment.plan(conditions)), conditions)["rate"]);
     const stated = concurrencyOf(topology, SHIPPED[name], readFrom === "primary" ? "highest-rate" : "replica-rate");
     const inFlight = requests ?? stated ?? refuse(`${design} has no stated concurrency; give one with --requests`);
-    const before = processorSeconds();
+    const before = cpuSeconds();
     const plan = steadyPlan(fullSpeedPlan(conditions, readFrom, inFlight), inFlight);
     const rate = rateOf(await run(plan), conditions, UNREDUCED);
     const agrees = Math.abs(estimate / rate - 1) <= TOLERANCE;
     if (!agrees) process.exitCode = 1;
     console.log(
       `${agrees ? "✔" : "✘"} ${name} ${design}: estimate ${estimate} / full speed ${rate} = ${(estimate / rate).toFixed(2)}`,
-      `(${inFlight} in progress, ${Math.round(processorSeconds() - before)} processor seconds)`,
+      `(${inFlight} in progress, ${Math.round(cpuSeconds() - before)} processor seconds)`,
     );
   }
 }

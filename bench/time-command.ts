@@ -6,12 +6,12 @@ interface CommandLimits {
   readonly maxSeconds?: number | undefined;
   /** An empty folder, into which the command writes once it has what the benchmark waits for. */
   readonly untilFolder?: string | undefined;
-  /** Whether the command may reuse earlier results. Default false, because a cached survey would distort the time. */
+  /** Whether the command may reuse earlier results. Default false, because a cached profile would distort the time. */
   readonly usesCache?: boolean;
 }
 
 /**
- * Returns a module that makes a process write its processor time to descriptor 3 when it ends, and interrupts the process when that
+ * Returns a module that makes a process write its CPU time to descriptor 3 when it ends, and interrupts the process when that
  * time exceeds a limit, or when a folder has a file. A native program runs in child processes. proc(5) has their time, in hundredths of a second.
  */
 const watchTime = ({ maxSeconds = Infinity, untilFolder }: CommandLimits): string =>
@@ -36,7 +36,7 @@ interface TimedCommand {
   readonly status: number | null;
   readonly stdout: string;
   readonly stderr: string;
-  /** The processor time of all threads and child processes; NaN if the process was killed. */
+  /** The CPU time of all threads and child processes; NaN if the process was killed. */
   readonly seconds: number;
 }
 

@@ -1,7 +1,7 @@
 import { refuse } from "./options.ts";
 import { bundleSources, timeCommand } from "./time-command.ts";
 
-/** The processor time ends a hunt long before this many runs. */
+/** The CPU time ends a hunt long before this many runs. */
 const MAX_RUNS = "100000";
 
 interface HuntToTime {
@@ -15,7 +15,7 @@ interface HuntToTime {
   /** The most runs. Default: only `maxSeconds` ends the hunt. */
   readonly runs?: string | undefined;
   readonly tries: number;
-  /** The processor time after which the hunt is interrupted. Default: no limit. */
+  /** The CPU time after which the hunt is interrupted. Default: no limit. */
   readonly maxSeconds?: number;
   /**
    * An empty folder for cases. The hunt is interrupted once it has saved one there, because it would otherwise go on after a
@@ -24,7 +24,7 @@ interface HuntToTime {
   readonly untilCaseIn?: string;
 }
 
-/** The fields of `faultline-hunt/1` that benchmarks read, and the processor time of the hunt. */
+/** The fields of `faultline-hunt/1` that benchmarks read, and the CPU time of the hunt. */
 export interface TimedHunt {
   readonly verdict: string;
   readonly interrupted: boolean;

@@ -8,7 +8,7 @@ import { runQuickly } from "../hunt/plan-runner.ts";
 import { checkedTopology } from "../loading/load-topology.ts";
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import { completeScenario } from "../scenarios/definition/complete-scenario.ts";
-import { medians, print, processorSeconds, rate } from "./measure.ts";
+import { medians, print, cpuSeconds, rate } from "./measure.ts";
 import { readOptions, refuse } from "./options.ts";
 import { createDesign, ROUNDS, startWithBlocks, startWithBytes, WRITE_AND_READ } from "./turmoil/rounds.ts";
 import type { StartService, Workload } from "./turmoil/rounds.ts";
@@ -31,7 +31,7 @@ function buildTurmoil(): string {
   return join(target, "release/rounds");
 }
 
-/** Returns the processor seconds of turmoil's process. */
+/** Returns the CPU seconds of turmoil's process. */
 function timeTurmoil(program: string, { pauseMilliseconds, writes }: Workload, seeds: number): number {
   const words = [seeds, ROUNDS, pauseMilliseconds, writes].map(String);
   const times = execFileSync("sh", ["-c", '"$@" && times', "sh", program, ...words], { encoding: "utf8" });
@@ -46,14 +46,14 @@ function timeTurmoil(program: string, { pauseMilliseconds, writes }: Workload, s
 async function timeFaultline(start: StartService, workload: Workload, seeds: number): Promise<number> {
   const design = checkedTopology("./rounds.ts", createDesign(start, workload));
   const scenario = completeScenario(WRITE_AND_READ);
-  const before = processorSeconds();
+  const before = cpuSeconds();
   for (let seed = 1; seed <= seeds; seed++) {
     // In this bundle, the check of shared state would take Faultline's modules for the design's, and repeat each run.
     const { verdict, operations } = await runQuickly(design, drawPlan(scenario, design.id, seed), { runsOnce: true });
     const hasEnded = operations.length > 0 && operations.every(({ outcome }) => outcome === "ok");
     if (verdict !== "holds" || !hasEnded) throw new Error(`seed ${seed} has not made all its rounds`);
   }
-  return processorSeconds() - before;
+  return cpuSeconds() - before;
 }
 
 const turns = Number(readOptions(USAGE, { turns: { type: "string", default: "3" } }).turns);

@@ -4,13 +4,13 @@
  */
 
 import { NodeDrain } from "../host/nodejs/drain.ts";
-import { memoryAt } from "../explain/twin/memory.ts";
-import { recordRun } from "../explain/twin/twin-run.ts";
+import { memoryAt } from "../explain/baseline/memory.ts";
+import { recordRun } from "../explain/baseline/baseline-run.ts";
 import { PlanError } from "../runs/plans/plan-error.ts";
 import { checkMachineNames } from "../runs/plans/machine-names.ts";
 import { topologyOf } from "../scenarios/definition/run-plan.ts";
 import { loadTopology } from "../loading/load-topology.ts";
-import type { FromRecorder, ToRecorder } from "./replay/twin/record.ts";
+import type { FromRecorder, ToRecorder } from "./replay/baseline/record.ts";
 import { UsageError, wordsOf } from "../terminal/usage-error.ts";
 import { missingOperations } from "../runs/plans/supported-operations.ts";
 

@@ -23,15 +23,15 @@ const MIN_SECONDS = 60;
 /** Later times would lose their nanoseconds. */
 const MAX_TIME = 2 ** 52;
 
-/** Events and simulated time are the same on every machine. Processor time stops a design whose events are costly. */
+/** Events and simulated time are the same on every machine. CPU time stops a design whose events are costly. */
 export const LIMITS = ["events", "simulated-time", "processor-time"] as const;
 
 export type Limit = (typeof LIMITS)[number];
 
-/** Times are in seconds. Processor time includes the preparation of the database. */
+/** Times are in seconds. CPU time includes the preparation of the database. */
 export type Budget = Readonly<Record<Limit, number>>;
 
-/** Returns the budget of a plan, and the plan with its simulated time. @param factor multiplies the usual budget */
+/** Returns the budget of a plan, and the plan with its simulated time. @param factor multiplies the default budget */
 export function applyBudget(usual: Plan, factor: number): { readonly plan: Plan; readonly budget: Budget } {
   const plan = isTimedByFaults(usual) ? usual : { ...usual, limit: Math.min(MAX_TIME, factor * usual.limit) };
   const [nodes, load] = [plan.cluster.replicas + 1, plan.load && fullLoad(plan.load)];
@@ -54,12 +54,12 @@ interface EndedRun {
   readonly events: number;
   /** The simulated time at its end. */
   readonly time: number;
-  readonly isOutOfProcessorTime?: boolean;
+  readonly isOutOfCpuTime?: boolean;
 }
 
 /** Returns the limit at which a run was ended; undefined if it stayed within its budget. */
 export function findExhaustedLimit(plan: Plan, budget: Budget, run: EndedRun): Limit | undefined {
-  if (run.isOutOfProcessorTime === true) return "processor-time";
+  if (run.isOutOfCpuTime === true) return "processor-time";
   if (run.events >= budget.events) return "events";
   return run.time >= plan.limit && !isTimedByFaults(plan) ? "simulated-time" : undefined;
 }

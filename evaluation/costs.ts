@@ -1,4 +1,4 @@
-/** The constants of processor time, and how they are varied to see whether a figure depends on them. */
+/** The constants of CPU time, and how they are varied to see whether a figure depends on them. */
 
 import { DEFAULT_OPTIONS, type CpuCosts } from "../engine/base/options.ts";
 import { MICROSECOND, type Duration } from "../host/time.ts";
@@ -52,7 +52,7 @@ export function variedSystem(system: System, variation: Variation | undefined): 
   return { ...system, costs: scaled(system.costs, (each) => (constant === "all" || constant === each ? factor : 1)) };
 }
 
-/** Returns the least processor time of a request: its handling and its two messages. */
+/** Returns the least CPU time of a request: its handling and its two messages. */
 export function requestCostOf({ costs }: Pick<System, "costs">): Duration {
   return costs.request + 2 * costs.message;
 }

@@ -16,7 +16,7 @@ export const DISTURBANCE_KINDS = ["pause", "disk-slow", "packet-loss"] as const;
 export const DISTURBANCE_LENGTHS: readonly Duration[] = [0.5, 1, 2, 4, 8].map((seconds) => seconds * SECOND);
 
 /** The time after a disturbance, in the clients' timeouts. A failover that the disturbance has started ends within it. */
-const CALM = 6;
+const FAULT_FREE = 6;
 
 /** A slow disk delays only a node that writes. */
 const WRITES_PER_SECOND = 4;
@@ -36,14 +36,14 @@ export const disturbances: Experiment = {
     replicasOf(topology, system) > 0 && ["majority", "storage"].includes(protocolOf(topology).failover),
   plan(conditions) {
     const { topology, system } = conditions;
-    const calm = CALM * retryOf(topology, system);
+    const faultFree = FAULT_FREE * retryOf(topology, system);
     const faults: PlannedFault[] = [];
-    let at = calm / 2;
+    let at = faultFree / 2;
     for (const lasts of DISTURBANCE_LENGTHS) {
       for (const kind of DISTURBANCE_KINDS) {
         const on = { role: "primary", choice: 0, orLastPrimary: true } as const;
         faults.push({ at, lasts, duringWrite: false, on, fault: faultOf(kind, lasts, system) });
-        at += lasts + calm;
+        at += lasts + faultFree;
       }
     }
     const load = { rate: WRITES_PER_SECOND, reads: 0, keys: 100, warmUp: 0, duration: at };

@@ -73,7 +73,7 @@ const MAX_REQUEST_COST: Duration = 25 * MILLISECOND;
 const [MAX_RATE, MAX_RETRY] = [1_000_000, 60 * MINUTE];
 
 /**
- * The runs of checkAtFullSpeed. `times` multiplies the usual number of requests in flight. If the throughput does not
+ * The runs of checkAtFullSpeed. `times` multiplies the default number of requests in flight. If the throughput does not
  * exceed that of the previous run by the factor `minGrowth`, the design has reached its limit. In the last run, the
  * throughput must grow almost as much as the requests do.
  */
@@ -239,7 +239,7 @@ function saturatingPlan(conditions: Conditions, load: TimedLoad, reduction: Redu
   // Requests queue far longer than under the system's load, and must not look like a failure.
   const system = { ...withLongerWaits(conditions.system, reduction), timeouts: PATIENT };
   const service = storageServiceOf(conditions.topology, system);
-  // Uploads are slowed down with the machines, and would never end within the usual timeout.
+  // Uploads are slowed down with the machines, and would never end within the default timeout.
   const uploads = service?.timeouts.map(([setting]) => [setting, MAX_RETRY] as const) ?? [];
   const topology = withoutSystemSettings(conditions.topology, conditions.system);
   const slowed = { ...conditions, system, topology, settings: Object.fromEntries(uploads) };

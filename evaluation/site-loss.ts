@@ -62,7 +62,7 @@ export function listSiteLosses({ sites = [], needs }: System): SiteLoss[] {
 }
 
 /** Whether a design has a node at one of the lost sites. Otherwise there is nothing to run. */
-export function isStruckBy({ sites }: SiteLoss, topology: Topology, system: System): boolean {
+export function isAffectedBy({ sites }: SiteLoss, topology: Topology, system: System): boolean {
   return nodesOf(topology, system).some(({ site }) => sites.includes(site));
 }
 
@@ -80,7 +80,7 @@ function outageOf({ sites, way }: SiteLoss): Outage {
 }
 
 function listRuns({ topology, system }: Pick<Conditions, "topology" | "system">): SiteLoss[] {
-  return listSiteLosses(system).filter((loss) => isStruckBy(loss, topology, system));
+  return listSiteLosses(system).filter((loss) => isAffectedBy(loss, topology, system));
 }
 
 export const siteLoss: Experiment = {
@@ -118,7 +118,7 @@ export function siteLossPlan(conditions: Conditions, loss: SiteLoss): Plan {
 function faultsOf(conditions: Conditions, loss: SiteLoss, at: Duration, end: Duration): PlannedFault[] {
   const { topology, system } = conditions;
   const { ofNodes, ofServer } = WAYS[loss.way];
-  const strike = (on: FaultSubject, fault: Fault): PlannedFault => ({ at, lasts: end, duringWrite: false, on, fault });
+  const inject = (on: FaultSubject, fault: Fault): PlannedFault => ({ at, lasts: end, duringWrite: false, on, fault });
   const lost: FaultSubject = { ...ALL_NODES, sites: indexesOf(loss, system) };
   // The whole site lags, so a write that only its own nodes have acknowledged can be lost with it.
   const faults = planLag(conditions, outageOf(loss), at, lost);
@@ -126,12 +126,12 @@ function faultsOf(conditions: Conditions, loss: SiteLoss, at: Duration, end: Dur
   const members = nodesOf(topology, system);
   const isAtLostSite = (place: number): boolean => loss.sites.includes(members[place]?.site ?? "");
   if (loss.way === "destroyed" && nodes.some((node, place) => isAtLostSite(place) && hasOwnDisk(node)))
-    faults.push(strike({ ...lost, mount: "local" }, { kind: "wipe" }));
-  faults.push(...ofNodes.map((fault) => strike(lost, fault)));
+    faults.push(inject({ ...lost, mount: "local" }, { kind: "wipe" }));
+  faults.push(...ofNodes.map((fault) => inject(lost, fault)));
   if (sharedDisk === undefined || !isAtLostSite(0)) return faults;
   // Machines have to start again before they can use a new disk.
-  const restart = loss.way === "destroyed" ? [strike(ALL_NODES, { kind: "power-loss" })] : [];
-  return [...faults, strike(SHARED_DISK, ofServer), ...restart];
+  const restart = loss.way === "destroyed" ? [inject(ALL_NODES, { kind: "power-loss" })] : [];
+  return [...faults, inject(SHARED_DISK, ofServer), ...restart];
 }
 
 function valuesOf(metrics: RunMetrics, conditions: Conditions, loss: SiteLoss): SeedValues {

@@ -2,7 +2,7 @@ import { MICROSECOND, MILLISECOND, type Duration } from "../host/time.ts";
 import { topologies } from "../topologies/families.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { DEFAULT_SYSTEM, type System, hasServicesFor } from "./system.ts";
-import { usualTimeoutOf } from "./timeouts.ts";
+import { defaultTimeoutOf } from "./timeouts.ts";
 
 /** The modes to choose from: those that promise as much as each design can, and those that many systems use. */
 export const MAIN_DESIGNS: readonly Topology[] = [
@@ -37,7 +37,7 @@ function inZones(roundTrip: Duration, writeP99: Duration, count = 3, rate = DEFA
     load: { ...load, rate },
     needs: { ...needs, writeP99 },
   };
-  return { ...system, timeouts: { ...timeouts, detection: usualTimeoutOf(system) } };
+  return { ...system, timeouts: { ...timeouts, detection: defaultTimeoutOf(system) } };
 }
 
 /** The systems whose measurements the product contains. Clients are always near the primary. */

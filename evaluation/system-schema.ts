@@ -29,7 +29,7 @@ const { load, objectStore, prices, repair, replication } = DEFAULT_SYSTEM;
 
 /**
  * Optional fields are missing in measurements of versions 1 and 2. Their defaults describe how those were made: for
- * example, each design had its own timeout, and in version 1 all machines held a copy, and some failures never struck.
+ * example, each design had its own timeout, and in version 1 all machines held a copy, and some failures never hit.
  * Version 3 gained the fields of the object store later, and no built-in design of earlier files used one.
  * It also gained `needs.failures`, `needs.lossAYear`, `machines.storage`, the sites and `lacks` later.
  */

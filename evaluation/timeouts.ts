@@ -54,7 +54,7 @@ function systemTimeoutOf(topology: Topology, system: System): Setting | undefine
 /**
  * Returns the timeout for a system that states none: the usual one, or the shortest with which all designs work there.
  */
-export function usualTimeoutOf(system: System): Duration {
+export function defaultTimeoutOf(system: System): Duration {
   const min = ELECTIONS_PER_LEASE * exchangeOf(system);
   return Math.max(DEFAULT_SYSTEM.timeouts.detection, Math.ceil(min / SECOND) * SECOND);
 }

@@ -22,7 +22,7 @@ export type TestedCounts = Pick<Counts, "seeds" | "faults" | "tested">;
 /** The number of error codes to name. */
 const ERRORS_SHOWN = 3;
 
-/** Lists the promises that were judged, the operations that succeeded and the faults that struck. */
+/** Lists the promises that were judged, the operations that succeeded and the faults that were injected. */
 export function testedLines(counts: TestedCounts, language: Language): TestedLine[] {
   const words = wordsIn(language);
   const { seeds, faults, tested } = counts;
@@ -131,28 +131,29 @@ function operationsLine(tested: Tested, { say, list, clauses }: Words): TestedLi
 function faultsLine({ faults, tested }: TestedCounts, words: Words): TestedLine {
   const { say, list, language } = words;
   const name = (fault: { readonly class: string }): string => faultName(fault.class, language);
-  const struck = faults.filter(({ fired }) => fired > 0);
-  const hasStruck = (miss: { readonly class: string }): boolean => struck.some((fault) => fault.class === miss.class);
+  const injected = faults.filter(({ fired }) => fired > 0);
+  const wasInjected = (miss: { readonly class: string }): boolean =>
+    injected.some((fault) => fault.class === miss.class);
   const never =
     tested === undefined
       ? faults.filter(({ fired }) => fired === 0).map((fault) => [name(fault), ""] as const)
       : [
-          ...missesByClass(tested.missedFaults.filter((miss) => !hasStruck(miss))),
+          ...missesByClass(tested.missedFaults.filter((miss) => !wasInjected(miss))),
           // Report a fault that needs a role or an action which the design lacks, even if other faults of its class
           // fired.
-          ...tested.missedFaults.filter((miss) => hasStruck(miss) && miss.lacks !== ""),
+          ...tested.missedFaults.filter((miss) => wasInjected(miss) && miss.lacks !== ""),
         ].map((miss) => [name(miss), say(`tested-miss-${miss.reason}`, { lacks: miss.lacks })] as const);
-  const line = { title: say("run-title-faults"), count: total(struck, ({ fired }) => fired) };
-  const count = struck.length + never.length;
+  const line = { title: say("run-title-faults"), count: total(injected, ({ fired }) => fired) };
+  const count = injected.length + never.length;
   if (count === 0) return { ...line, text: say("tested-no-faults") };
   const names = withReasons(never, words);
-  if (struck.length === 0) {
+  if (injected.length === 0) {
     const classes = say(count === 1 ? "count-class-one" : "count-class", { count });
-    const id = never.length === 0 ? "run-faults-struck" : "run-faults-never";
-    return { ...line, text: say(id, { classes, some: struck.length, names }) };
+    const id = never.length === 0 ? "run-faults-injected" : "run-faults-never";
+    return { ...line, text: say(id, { classes, some: injected.length, names }) };
   }
-  const id = never.length === 0 ? "tested-struck" : "tested-struck-some";
-  return { ...line, text: say(id, { struck: list(struck.map(name)), names }) };
+  const id = never.length === 0 ? "tested-injected" : "tested-injected-some";
+  return { ...line, text: say(id, { injected: list(injected.map(name)), names }) };
 }
 
 function buildsLines({ builds }: Tested, { say, language }: Words): TestedLine[] {

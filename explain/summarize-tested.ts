@@ -37,13 +37,13 @@ export function listMainFailures({ lacksNetwork }: Tested): (typeof MAIN_FAILURE
 
 /** Counts the operations that succeeded, the faults that took effect and the promises that were judged. */
 export function summarizeTested({ faults, tested = NOTHING_TESTED }: TestedCounts, language: Language): string {
-  const struck = total(faults, ({ fired }) => fired);
+  const injected = total(faults, ({ fired }) => fired);
   const conflicts = countConflicts(tested);
   return say(language, conflicts === 0 ? "summary-tested" : "summary-tested-conflicts", {
     conflicts,
     succeeded: total(tested.operations, ({ succeeded }) => succeeded),
     attempted: total(tested.operations, ({ attempted }) => attempted),
-    faults: counted("fault", struck, language),
+    faults: counted("fault", injected, language),
     promises: counted("promise", findJudged(tested).size, language),
   });
 }
@@ -59,8 +59,8 @@ export function listUntested(counts: TestedCounts, language: Language, scenarios
   const promises = [...new Set(tested.promises.map(({ property }) => property))].filter((name) => !judged.has(name));
   const working = new Set(tested.operations.filter(({ succeeded }) => succeeded > 0).map(({ op }) => op));
   const failing = tested.operations.filter(({ op, attempted }) => attempted > 0 && !working.has(op));
-  const struck = new Set(faults.filter(({ fired }) => fired > 0).map((fault) => fault.class));
-  const failures = listMainFailures(tested).filter(({ kinds }) => !kinds.some((kind) => struck.has(kind)));
+  const injected = new Set(faults.filter(({ fired }) => fired > 0).map((fault) => fault.class));
+  const failures = listMainFailures(tested).filter(({ kinds }) => !kinds.some((kind) => injected.has(kind)));
   const mainKinds = new Set<string>(MAIN_FAILURES.flatMap(({ kinds }) => kinds));
   const otherFaults = faults
     .filter((fault) => fault.fired === 0 && !mainKinds.has(fault.class))

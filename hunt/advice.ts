@@ -8,7 +8,7 @@ import { mayHideHarm } from "../runs/judge/data-outcome.ts";
 import { builtFileOf } from "../runs/program-run.ts";
 import type { DataRuns } from "../runs/results/data-tally.ts";
 import { planSize } from "../runs/shrink/items.ts";
-import { SURVEY_SCENARIO } from "../scenarios/survey/survey-plan.ts";
+import { PROFILE_SCENARIO } from "../scenarios/profile/profile-plan.ts";
 import { roughly } from "../terminal/roughly.ts";
 import { realProgramOf } from "../topologies/definition/real-program.ts";
 import { knownOptions } from "./describe-known.ts";
@@ -119,12 +119,12 @@ function adviseReplays({ request, verdict, findings, attempt, stalled }: HuntOut
   const replay = (run: Attempt | undefined): string[] =>
     run !== undefined && isReplayedBySeed(run) ? [seedReplay(run.plan.scenario, request.word, run.plan.seed)] : [];
   const isUnsaved = listCases(findings).length === 0 || verdict === "failed";
-  const hasFailedInSurvey = attempt?.plan.scenario === SURVEY_SCENARIO && attempt.run.verdict === "failed";
-  const hasLog = hasFailedInSurvey && realProgramOf(request.design) !== undefined;
+  const hasFailedInProfile = attempt?.plan.scenario === PROFILE_SCENARIO && attempt.run.verdict === "failed";
+  const hasLog = hasFailedInProfile && realProgramOf(request.design) !== undefined;
   return [
     {
       message: checkedMessage("hunt-next-log"),
-      lines: hasLog ? [`${seedReplay(SURVEY_SCENARIO, request.word, 0)} --all`] : [],
+      lines: hasLog ? [`${seedReplay(PROFILE_SCENARIO, request.word, 0)} --all`] : [],
     },
     { message: checkedMessage("hunt-next-run"), lines: isUnsaved ? replay(attempt) : [] },
     { message: checkedMessage("hunt-next-stalled"), lines: replay(stalled) },
@@ -138,7 +138,7 @@ function listHarmReplays({ allowedHarms, entries, request, attempt, verdict, has
     // An item of the checklist may have the same seed as another run.
     const isThatRun = (each: DataRuns): boolean => each.smallestSeed === seed && each.fingerprint === fingerprint;
     const { scenario = "" } = entries.find(({ data }) => data?.harms.some(isThatRun)) ?? {};
-    return scenario === SURVEY_SCENARIO ? [] : `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
+    return scenario === PROFILE_SCENARIO ? [] : `${seedReplay(scenario, request.word, seed)} --finding ${harm}`;
   });
 }
 

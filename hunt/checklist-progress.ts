@@ -23,7 +23,7 @@ export interface ChecklistProgress {
   readonly waiting?: { readonly share: number; readonly failover: number };
 }
 
-/** A fault that never struck leaves the question of its plan open, even if the other faults have put the data at risk. */
+/** A fault that never hit leaves the question of its plan open, even if the other faults have put the data at risk. */
 function hasHeldAndBeenTested({ plan, run }: TriedPlan): boolean {
   const { verdict, data, faults, tested, idleFaults = [] } = run;
   const hasHeld = verdict === "holds" && data?.state !== "untested";

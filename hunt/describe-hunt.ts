@@ -165,7 +165,7 @@ function printFound(
   out.write("\n");
   printDataOfRun(out, report, verbose);
   printWrapped(out, `${DATA_MARKS.broken} ${describeAttempt(out, attempt, finding)}`, "  ", out.red);
-  // Most power losses strike a strict POSIX disk, so its absence from a case is not worth a line.
+  // Most power losses hit a strict POSIX disk, so its absence from a case is not worth a line.
   const met = findRarestNeed(attempt.run.needs?.filter((each) => each !== "strict-posix") ?? []);
   if (compareNeeds(met, need.needs) > 0)
     printWrapped(out, `  ${out.say("hunt-needed-less", { need: out.say(`hunt-need-${met}`) })}`, "  ");

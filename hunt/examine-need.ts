@@ -94,7 +94,7 @@ async function tryWithout(
   salts: readonly number[],
   examiner: Examiner,
 ): Promise<Sighting | undefined> {
-  // A fault that was idle may strike once the run has changed, so rarer needs are taken out too.
+  // A fault that was idle may hit once the run has changed, so rarer needs are taken out too.
   const removed = NEEDS.slice(NEEDS.indexOf(need)).toReversed();
   const milder = removed.reduce((rest, each) => removeNeed(rest, examiner.design, each), plan);
   for (const salt of salts) {

@@ -5,8 +5,8 @@ import { CONTROLS, type Control, type LedgerRow } from "../runs/results/ledger.t
 import type { Counts } from "../runs/results/tally.ts";
 import { NOTHING_TESTED, total } from "../runs/results/tested.ts";
 import { listSafeActions } from "../scenarios/operator-actions/scenario.ts";
-import type { DesignSurvey } from "../scenarios/survey/design-survey.ts";
-import { hasApplicationNodes, isReplicated } from "../scenarios/survey/node-roles.ts";
+import type { DesignProfile } from "../scenarios/profile/design-profile.ts";
+import { hasApplicationNodes, isReplicated } from "../scenarios/profile/node-roles.ts";
 import { countTolerated, toleratesKind, type FaultKind } from "../topologies/definition/fault-model.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import { isJudged } from "./hunt-part.ts";
@@ -26,7 +26,7 @@ const HARM_OF_CONTROL: Readonly<Record<Control, Harm>> = {
 
 interface ScheduledHunt {
   readonly design: Topology;
-  readonly survey: DesignSurvey;
+  readonly profile: DesignProfile;
   readonly schedule: HuntSchedule;
   readonly seed: number;
 }
@@ -48,15 +48,15 @@ export function listOwedControls(search: Search): LedgerRow[] {
   return search.controls.filter(({ name, done }) => done || !seen.some((each) => each === name));
 }
 
-export function listOwedFailures({ design, survey, schedule, seed }: ScheduledHunt, search: Search): LedgerRow[] {
+export function listOwedFailures({ design, profile, schedule, seed }: ScheduledHunt, search: Search): LedgerRow[] {
   const summary = search.summarize();
   const items = schedule.planChecklist(seed)?.items.filter(({ isBasic }) => isBasic);
   const ofItems = items?.map(({ id, kind }) => oweFailure(kind, isJudged(search.items.get(id))));
   // The users of an application want its rules tested, and not its database.
-  if (ofItems !== undefined && hasApplicationNodes(survey)) return ofItems;
+  if (ofItems !== undefined && hasApplicationNodes(profile)) return ofItems;
   return [
     ...(ofItems ?? listStall(schedule, summary)),
-    ...listBasicFaults(design, survey, summary.counts),
+    ...listBasicFaults(design, profile, summary.counts),
     ...listDeclared(design, summary.counts),
   ];
 }
@@ -68,9 +68,9 @@ function listStall({ tried }: HuntSchedule, { counts, entries }: SearchSummary):
   return [oweFailure("disk-stall", hasRun || hasFired("disk-stall", counts))];
 }
 
-function listBasicFaults({ faultModel }: Topology, survey: DesignSurvey, counts: Counts): LedgerRow[] {
-  return (isReplicated(survey) ? BASIC_FAULTS_OF_CLUSTER : BASIC_FAULTS)
-    .filter((name) => countTolerated(faultModel, name, survey.nodes) > 0)
+function listBasicFaults({ faultModel }: Topology, profile: DesignProfile, counts: Counts): LedgerRow[] {
+  return (isReplicated(profile) ? BASIC_FAULTS_OF_CLUSTER : BASIC_FAULTS)
+    .filter((name) => countTolerated(faultModel, name, profile.nodes) > 0)
     .map((name) => oweFailure(name, hasFired(name, counts)))
     .filter(({ name, done }) => done || !isAlwaysWithheld(name, counts));
 }

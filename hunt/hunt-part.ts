@@ -65,7 +65,7 @@ export function listDueItems(
   const basic = items.filter(({ isBasic }) => isBasic);
   const doneKinds = new Set(basic.flatMap(({ id, kind }) => (isJudged(earlier.items[id]) ? kind : [])));
   const owed = keepFirstOfKinds(due.filter(({ isBasic, kind }) => isBasic && !doneKinds.has(kind)));
-  // A first hunt runs its opening before its survey has shown the other items.
+  // A first hunt runs its opening before its profile has shown the other items.
   const opening = isFirstHunt ? due.filter(({ stage }) => stage === "opening") : [];
   return [...new Set([...opening, ...owed, ...due])];
 }

@@ -5,7 +5,7 @@
 import { drawPlan } from "../runs/plans/draw-plan.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
-import { calmPlan } from "../scenarios/survey/survey-plan.ts";
+import { faultFreePlan } from "../scenarios/profile/profile-plan.ts";
 import { realProgramOf } from "../topologies/definition/real-program.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import type { PlanRunner, SearchedRun } from "./plan-runner.ts";
@@ -13,7 +13,7 @@ import type { TriedPlan } from "./search.ts";
 
 /** Whether the adapter lets its first node serve without the others. */
 export async function servesAlone(design: Topology, run: PlanRunner): Promise<boolean> {
-  const plan = isolate(calmPlan(design));
+  const plan = isolate(faultFreePlan(design));
   const [first] = design.place(plan.cluster).nodes;
   if (realProgramOf(design)?.clientNodes?.includes(first?.name ?? "") === false) return false;
   const tried = await run(plan, undefined, { triesOnce: true });

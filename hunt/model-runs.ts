@@ -6,7 +6,7 @@ import { SEEDS_PER_PASS } from "../scenarios/procedures/scenario.ts";
 import { isJudged, placeRun, spreadSeed, type HuntPart } from "./hunt-part.ts";
 import type { ScheduledRun } from "./program-runs.ts";
 
-/** The first runs are long ones with random faults. They find the simple bugs before the procedures have been surveyed. */
+/** The first runs are long ones with random faults. They find the simple bugs before the procedures have been profiled. */
 export const OPENING_RUNS = 20;
 type Turn = "item" | "overlap" | "long";
 
@@ -19,7 +19,7 @@ const ROUNDS = {
   later: ["item", "long", "long", "overlap", "long", "item", "long", "long"],
 } as const satisfies Readonly<Record<string, readonly Turn[]>>;
 const ROUND_LENGTH = 8;
-/** The first rounds, after which the troubled states are surveyed, have this many items for each step, up to a limit. */
+/** The first rounds, after which the troubled states are profiled, have this many items for each step, up to a limit. */
 const FIRST_ITEMS = { perStep: 2, max: 400 };
 /** Of so many items, one has a step of a troubled state, once those are known. */
 const TROUBLED_ONE_IN = 4;
@@ -35,7 +35,7 @@ interface NumberedItem {
 export interface ModelBlend {
   /** The scenarios of the long runs, in their turns. */
   readonly cycle: readonly Scenario[];
-  /** The scenario of the items; undefined for a model with one node, and before the procedures have been surveyed. */
+  /** The scenario of the items; undefined for a model with one node, and before the procedures have been profiled. */
   readonly procedures: Scenario | undefined;
   readonly items: readonly ProcedureItem[];
   readonly overlap: Scenario | undefined;
@@ -55,7 +55,7 @@ export class ModelRuns {
     this.firstRounds = Math.ceil(items / countIn(ROUNDS.first, "item"));
   }
 
-  /** The number of runs that the present survey suffices for, unless it is complete. */
+  /** The number of runs that the present profile suffices for, unless it is complete. */
   get knownRuns(): number {
     return OPENING_RUNS + this.firstRounds * ROUND_LENGTH;
   }

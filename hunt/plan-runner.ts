@@ -12,13 +12,13 @@ import { listNeeds } from "../runs/plans/plan-needs.ts";
 import type { Plan } from "../runs/plans/plan.ts";
 import { runPlanOn, type RunPlanOptions, type RunReport } from "../runs/run.ts";
 import { itemizeFaults } from "../runs/shrink/single-messages.ts";
-import { beginSurvey, continueSurvey, surveyDesign } from "../scenarios/survey/design-survey.ts";
+import { beginProfile, continueProfile, profileDesign } from "../scenarios/profile/design-profile.ts";
 import type {
-  DesignSurvey,
-  DesignSurveyOptions,
-  SurveyDepth,
-  SurveyOptions,
-} from "../scenarios/survey/design-survey.ts";
+  DesignProfile,
+  DesignProfileOptions,
+  ProfileDepth,
+  ProfileOptions,
+} from "../scenarios/profile/design-profile.ts";
 import type { NodeCrash } from "../sim/machine.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
 import type { Finding } from "../runs/scenario.ts";
@@ -47,24 +47,24 @@ export interface SearchedRun extends EntryRun {
   readonly repeated?: boolean;
   /** For a slow program that has run on another thread: the whole report, and that thread's copy of the plan. */
   readonly whole?: { readonly plan: Plan; readonly report: RunReport };
-  /** The survey of the design, if the caller asked for it. */
-  readonly survey?: DesignSurvey;
-  /** Whether any run of that survey could not be judged. */
+  /** The profile of the design, if the caller asked for it. */
+  readonly profile?: DesignProfile;
+  /** Whether any run of that profile could not be judged. */
   readonly hasFailedRun?: boolean;
 }
 
-/** A depth asks for a whole survey. `begin` asks for its first part, and a begun survey for its next one. */
-export type SurveyRequest = SurveyDepth | "begin" | DesignSurvey;
+/** A depth asks for a whole profile. `begin` asks for its first part, and a begun profile for its next one. */
+export type SurveyRequest = ProfileDepth | "begin" | DesignProfile;
 
 /**
  * Runs a plan for at most `maxEvents`. Resolves with undefined if the user has interrupted the run. With `surveys`, it
- * surveys the design, and the survey's first run takes the place of the plan's, unless it could not be judged. With
+ * profiles the design, and the profile's first run takes the place of the plan's, unless it could not be judged. With
  * `triesOnce`, a run that hangs is not repeated to find out where. For the others, see `RunPlanOptions`.
  */
 export type PlanRunner = (
   plan: Plan,
   maxEvents?: number,
-  more?: { readonly surveys?: SurveyRequest; readonly triesOnce?: boolean } & Pick<
+  more?: { readonly profiles?: SurveyRequest; readonly triesOnce?: boolean } & Pick<
     RunPlanOptions,
     "isRepetition" | "followUps" | "ledger"
   >,
@@ -81,14 +81,14 @@ export function runOnThisThread(design: Topology): (...given: Parameters<PlanRun
   return async (plan, maxEvents, more) => {
     const crashes: NodeCrash[] = [];
     const onEnd = (some: readonly NodeCrash[]): void => void crashes.push(...some);
-    const { firstRun, ...surveyed } = more?.surveys
-      ? await surveyWithFirstRun(design, more.surveys, thisThread)
+    const { firstRun, ...profiled } = more?.profiles
+      ? await profileWithFirstRun(design, more.profiles, thisThread)
       : { firstRun: undefined };
-    if (firstRun !== undefined) return { ...firstRun, ...surveyed, seed: plan.seed };
+    if (firstRun !== undefined) return { ...firstRun, ...profiled, seed: plan.seed };
     const limit = maxEvents === undefined ? {} : { maxEvents };
     const { isRepetition = false, followUps, ledger } = more ?? {};
     const report = await runQuickly(design, plan, { onEnd, isRepetition, followUps, ledger, ...limit });
-    return { ...summarizeRun(plan, report, crashes), ...surveyed };
+    return { ...summarizeRun(plan, report, crashes), ...profiled };
   };
 }
 
@@ -119,39 +119,39 @@ export function stopAtHang(run: PlanRunner): HangGuard {
   };
 }
 
-/** A survey, and its first run if that could be judged. It is plain data. */
-export interface SurveyWithRun {
-  readonly survey: DesignSurvey;
+/** A profile, and its first run if that could be judged. It is plain data. */
+export interface ProfileWithRun {
+  readonly profile: DesignProfile;
   readonly firstRun: (SearchedRun & Pick<RunReport, "failure" | "events" | "time">) | undefined;
   /** Whether any of its runs could not be judged. */
   readonly hasFailedRun: boolean;
 }
 
-export async function surveyWithFirstRun(
+export async function profileWithFirstRun(
   design: Topology,
   request: SurveyRequest,
-  options: SurveyOptions,
-): Promise<SurveyWithRun> {
-  let first: SurveyWithRun["firstRun"];
+  options: ProfileOptions,
+): Promise<ProfileWithRun> {
+  let first: ProfileWithRun["firstRun"];
   let hasFailedRun = false;
   const afterRun = (report: RunReport, plan: Plan): void => {
     const { verdict, failure, events, time } = report;
     first ??= { ...summarizeRun(plan, report), failure, events, time };
     hasFailedRun ||= verdict === "failed";
   };
-  const survey = await makeSurvey(design, request, { ...options, afterRun });
-  return { survey, firstRun: first?.verdict === "failed" ? undefined : first, hasFailedRun };
+  const profile = await makeProfile(design, request, { ...options, afterRun });
+  return { profile, firstRun: first?.verdict === "failed" ? undefined : first, hasFailedRun };
 }
 
-export function makeSurvey(
+export function makeProfile(
   design: Topology,
   request: SurveyRequest,
-  options: DesignSurveyOptions,
-): Promise<DesignSurvey> {
-  if (request === "begin") return beginSurvey(design, options);
+  options: DesignProfileOptions,
+): Promise<DesignProfile> {
+  if (request === "begin") return beginProfile(design, options);
   return typeof request === "string"
-    ? surveyDesign(design, options, request)
-    : continueSurvey(design, request, options);
+    ? profileDesign(design, options, request)
+    : continueProfile(design, request, options);
 }
 
 export function summarizeRun(plan: Plan, report: RunReport, crashes: readonly NodeCrash[] = []): SearchedRun {

@@ -4,7 +4,7 @@ import type { PlannedFault } from "../runs/faults/fault.ts";
 import type { ClientPlan, Plan } from "../runs/plans/plan.ts";
 import { total } from "../runs/results/tested.ts";
 import { SECOND } from "../host/time.ts";
-import type { TrafficSurvey } from "../scenarios/survey/traffic-survey.ts";
+import type { TrafficProfile } from "../scenarios/profile/traffic-profile.ts";
 
 /**
  * Loading a program takes no simulated time, so it causes hardly any event. It costs about as much as this many: 100
@@ -15,7 +15,7 @@ const EVENTS_OF_LOADING = { ofProgram: 200, ofScript: 10 };
 const BYTES_PER_EVENT = 2048;
 
 /** Returns the work of a plan, in events of the simulation. */
-export function countWork(plan: Plan, nodes: number, traffic: TrafficSurvey, isScript = false): number {
+export function countWork(plan: Plan, nodes: number, traffic: TrafficProfile, isScript = false): number {
   // A step that only repeats a failed one is mostly left out.
   const steps = plan.clients.flatMap((client) => client.steps).filter(({ untilSuccess }) => untilSuccess !== true);
   const operations = steps.map(({ operation }) => operation);
@@ -36,7 +36,7 @@ export function countWork(plan: Plan, nodes: number, traffic: TrafficSurvey, isS
 function countRestarts({ fault, on, afterPrevious }: PlannedFault, nodes: number): number {
   if (definitionOf(fault.kind).crash !== true) return 0;
   const hosts = Math.min(on.count ?? 1, nodes);
-  // A fault that waits for another one often never strikes.
+  // A fault that waits for another one often never hits.
   return afterPrevious === true ? hosts / 2 : hosts;
 }
 

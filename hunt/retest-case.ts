@@ -16,7 +16,7 @@ import type { Plan } from "../runs/plans/plan.ts";
 import type { Scenario } from "../runs/scenario.ts";
 import type { SuiteCase } from "../runs/suite.ts";
 import { drawVariant } from "../runs/plans/variants.ts";
-import type { DesignSurvey, SurveyDepth } from "../scenarios/survey/design-survey.ts";
+import type { DesignProfile, ProfileDepth } from "../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../scenarios/fitted.ts";
 import { UsageError } from "../terminal/usage-error.ts";
 import type { Topology } from "../topologies/definition/topology.ts";
@@ -36,8 +36,8 @@ export interface RetestRequest extends Omit<SuiteCase, "expectation"> {
   readonly exact: SearchedRun;
   readonly variants: number;
   readonly run: PlanRunner;
-  /** Surveys the design. Resolves with undefined if the survey was interrupted, or did not end. */
-  readonly surveyDesign: (depth: SurveyDepth) => Promise<DesignSurvey | undefined>;
+  /** Profiles the design. Resolves with undefined if the profile was interrupted, or did not end. */
+  readonly profileDesign: (depth: ProfileDepth) => Promise<DesignProfile | undefined>;
   readonly workers: number;
   readonly isTimeUp: () => boolean;
 }
@@ -67,16 +67,16 @@ interface SeedSeries extends Series {
 }
 
 interface RetestContext extends RetestRequest {
-  /** Surveys the design when it is first called. @throws UnsurveyedError */
-  readonly survey: (depth: SurveyDepth) => Promise<DesignSurvey>;
+  /** Profiles the design when it is first called. @throws UnsurveyedError */
+  readonly profile: (depth: ProfileDepth) => Promise<DesignProfile>;
 }
 
-class UnsurveyedError extends Error {}
+class UnprofiledError extends Error {}
 
 const NO_RUNS: ExpectationProblem = { kind: "too-few-seeds", seeds: 0, needed: 1 };
 
 /**
- * Runs variants of a case, then new plans if one of its faults has struck in none of them, and then the plan from which
+ * Runs variants of a case, then new plans if one of its faults has hit in none of them, and then the plan from which
  * it was shrunk. The first failure ends these steps.
  */
 export async function retestCase(request: RetestRequest): Promise<RetestOutcome> {
@@ -105,13 +105,16 @@ async function takeSteps(request: RetestRequest): Promise<RetestOutcome> {
   const attempt = chooseAttempt(request, varied);
   const run = attempt && { run: { variant: attempt.number } };
   let outcome: RetestOutcome = { attempt, retest: { variants: varied.runs, ...run, problems: varied.unfinished } };
-  const surveys: Partial<Record<SurveyDepth, Promise<DesignSurvey>>> = {};
-  const context = { ...request, survey: (depth: SurveyDepth) => (surveys[depth] ??= surveyOrThrow(request, depth)) };
+  const profiles: Partial<Record<ProfileDepth, Promise<DesignProfile>>> = {};
+  const context = {
+    ...request,
+    profile: (depth: ProfileDepth) => (profiles[depth] ??= profileOrThrow(request, depth)),
+  };
   try {
     if (hasPassed(outcome) && unfit.length > 0) outcome = await addSearch(context, outcome, unfit);
     return hasPassed(outcome) ? await addOriginal(context, outcome) : outcome;
   } catch (error) {
-    if (!(error instanceof UnsurveyedError)) throw error;
+    if (!(error instanceof UnprofiledError)) throw error;
     return { ...outcome, retest: { ...outcome.retest, problems: [NO_RUNS] } };
   }
 }
@@ -121,13 +124,13 @@ function hasPassed({ attempt, retest }: RetestOutcome): boolean {
   return attempt === undefined || (attempt.run.verdict === "holds" && attempt.otherFingerprint === undefined);
 }
 
-async function surveyOrThrow({ surveyDesign }: RetestRequest, depth: SurveyDepth): Promise<DesignSurvey> {
-  const survey = await surveyDesign(depth);
-  if (survey === undefined) throw new UnsurveyedError();
-  return survey;
+async function profileOrThrow({ profileDesign }: RetestRequest, depth: ProfileDepth): Promise<DesignProfile> {
+  const profile = await profileDesign(depth);
+  if (profile === undefined) throw new UnprofiledError();
+  return profile;
 }
 
-/** @param unfit the places in the case's plan of the faults that no longer strike */
+/** @param unfit the places in the case's plan of the faults that no longer hit */
 async function addSearch(
   context: RetestContext,
   { retest }: RetestOutcome,
@@ -229,7 +232,7 @@ async function searchAgain(request: RetestContext, missing: readonly string[]): 
   const scenario = await findScenario(scenarioWord, request);
   const series = scenario && (await searchScenario(request, scenario, runs, missing));
   if (series !== undefined) return { ...series, scenario: scenarioWord };
-  const schedule = huntSchedule(design, await request.survey("basic"));
+  const schedule = huntSchedule(design, await request.profile("basic"));
   if (schedule.tried.length === 0)
     return { scenario: null, runs: 0, failing: undefined, passing: undefined, unfinished: [], problems: [NO_RUNS] };
   const hunted = await runSeries(request, runs, (index) => {
@@ -261,9 +264,9 @@ async function searchScenario(
 }
 
 /** Returns undefined if the scenario cannot be loaded, or cannot test the design. */
-async function findScenario(word: string, { design, survey }: RetestContext): Promise<Scenario | undefined> {
+async function findScenario(word: string, { design, profile }: RetestContext): Promise<Scenario | undefined> {
   try {
-    const scenario = await fitScenario(await loadScenario(word), design, survey);
+    const scenario = await fitScenario(await loadScenario(word), design, profile);
     return canRun(scenario, design) && !isBeyondModel(scenario, design) ? scenario : undefined;
   } catch (error) {
     if (error instanceof UsageError) return undefined;
@@ -275,7 +278,7 @@ function nameFault(planned: PlannedFault): { class: string; awaits: string | nul
   return { class: planned.fault.kind, awaits: nameAwaited(planned) ?? null };
 }
 
-/** Returns the name of the message, event, call or moment without which a fault cannot strike. */
+/** Returns the name of the message, event, call or moment without which a fault cannot hit. */
 function nameAwaited(planned: PlannedFault): string | undefined {
   const { trigger, moment } = timingOf(planned);
   if (trigger === undefined) return "message" in planned.fault ? planned.fault.message : moment?.kind;

@@ -14,7 +14,7 @@ import { EntryRecord } from "../report/entry-record.ts";
 import { sumScenarios } from "../report/hunt/hunt-summary.ts";
 import { finishRecords, joinExpectations, type EntryRecords } from "../report/join-entries.ts";
 import type { SuiteReportEntry } from "../report/suite-report.ts";
-import { SURVEY_SCENARIO } from "../scenarios/survey/survey-plan.ts";
+import { PROFILE_SCENARIO } from "../scenarios/profile/profile-plan.ts";
 import { judgeItem } from "./checklist-progress.ts";
 import { FindingHistory } from "./finding-history.ts";
 import { NEW_HUNT, type HuntState, type TriedItem } from "./hunt-state.ts";
@@ -36,7 +36,7 @@ export interface TriedPlan {
 }
 
 export interface Attempt extends TriedPlan {
-  /** The position of the run in its hunt, from 1. A run of the survey before the search has 0. */
+  /** The position of the run in its hunt, from 1. A run of the profile before the search has 0. */
   readonly number: number;
   /** The id of its item of the checklist, if it has one. */
   readonly item?: string | undefined;
@@ -313,5 +313,5 @@ async function makeAttempt(number: number, options: SearchOptions): Promise<Atte
 
 /** Whether the scenario and the seed of a run draw its plan. */
 export function isReplayedBySeed({ avoided, followsUp, isVariant, plan }: Attempt): boolean {
-  return avoided === undefined && followsUp === undefined && isVariant !== true && plan.scenario !== SURVEY_SCENARIO;
+  return avoided === undefined && followsUp === undefined && isVariant !== true && plan.scenario !== PROFILE_SCENARIO;
 }

@@ -99,7 +99,7 @@ function hashPath(path: string): string {
   return stats?.isFile() === true ? hashFile(new RealFile(path, stats)) : "missing";
 }
 
-/** The survey itself reports a file that it needs and cannot read. */
+/** The profile itself reports a file that it needs and cannot read. */
 function unlessUnreadable<Result>(read: () => Result): Result | undefined {
   try {
     return read();

@@ -38,8 +38,8 @@ function findShortfallOfLoss(
   { counts, lastWrites }: HazardEntry,
   metric: (name: string) => CellMetric | undefined,
 ): Shortfall | undefined {
-  // Only runs whose last fault struck record their last writes. Without them, every fault must have struck.
-  const hasStruck = lastWrites !== undefined || counts.faults?.every(({ planned, fired }) => fired === planned);
-  if (hasStruck !== true || (metric("primary-losses")?.shown ?? counts.seeds) < counts.seeds) return "untested";
+  // Only runs whose last fault hit record their last writes. Without them, every fault must have hit.
+  const wasInjected = lastWrites !== undefined || counts.faults?.every(({ planned, fired }) => fired === planned);
+  if (wasInjected !== true || (metric("primary-losses")?.shown ?? counts.seeds) < counts.seeds) return "untested";
   return lastWrites?.resumed === "no" || (metric("failovers-missed")?.shown ?? 0) > 0 ? "offline" : undefined;
 }

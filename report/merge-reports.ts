@@ -122,9 +122,9 @@ function checkShards(parts: readonly NamedReport[]): void {
     if (total !== of) {
       throw new MergeError("merge-totals-differ", { first: parts[0]?.name ?? "", a: of, other: name, b: total });
     }
-    const twin = seen.get(index);
-    if (twin !== undefined) {
-      throw new MergeError("merge-shard-twice", { shard: `${index}/${of}`, first: twin, other: name });
+    const baseline = seen.get(index);
+    if (baseline !== undefined) {
+      throw new MergeError("merge-shard-twice", { shard: `${index}/${of}`, first: baseline, other: name });
     }
     seen.set(index, name);
   }

@@ -33,8 +33,8 @@ export interface CauseSpan {
   /** When the failing run went from preparing to real work, and when the failure showed. */
   readonly from: Duration;
   readonly to: Duration;
-  /** When faults struck: the moments right before and after them are tried too. */
-  readonly strikes: readonly Duration[];
+  /** When faults hit: the moments right before and after them are tried too. */
+  readonly injections: readonly Duration[];
 }
 
 export interface CauseOptions extends CauseSpan {
@@ -49,7 +49,7 @@ export interface CauseOptions extends CauseSpan {
 
 /** Moments at equal distances, besides those around faults. */
 const EVEN_MOMENTS = 12;
-const MAX_STRIKES = 4;
+const MAX_INJECTIONS = 4;
 /** How often the time in which the failure became likely is looked at more closely, and at how many moments. */
 const REFINEMENTS = 2;
 const CLOSER_MOMENTS = 6;
@@ -67,7 +67,7 @@ export function spanOf(
   shownAt: Duration | undefined,
 ): CauseSpan {
   const to = shownAt ?? healedAt ?? time;
-  return { from: Math.min(faultsFrom, to), to, strikes: faults.flatMap(({ strike }) => strike?.from ?? []) };
+  return { from: Math.min(faultsFrom, to), to, injections: faults.flatMap(({ injection }) => injection?.from ?? []) };
 }
 
 /**
@@ -93,7 +93,7 @@ export function failsAlike(
 
 /** Tries other futures of a failing run. @param plan the plan of the failing run */
 export async function findCause(plan: Plan, options: CauseOptions): Promise<Cause> {
-  const { from, to, strikes, futures, countFailing } = options;
+  const { from, to, injections, futures, countFailing } = options;
   let curve: readonly TriedMoment[] = [];
   /** Tries some moments. @returns false if the search was stopped */
   const probe = async (times: readonly Duration[]): Promise<boolean> => {
@@ -108,10 +108,10 @@ export async function findCause(plan: Plan, options: CauseOptions): Promise<Caus
     curve = [...curve, ...seen].sort((a, b) => a.at - b.at);
     return seen.length === fresh.length;
   };
-  const around = strikes.filter((strike) => strike > from && strike < to).slice(-MAX_STRIKES);
+  const around = injections.filter((injection) => injection > from && injection < to).slice(-MAX_INJECTIONS);
   let isWhole = await probe([
     ...evenly(from, to, EVEN_MOMENTS),
-    ...around.flatMap((strike) => [strike - 1, strike + 1]),
+    ...around.flatMap((injection) => [injection - 1, injection + 1]),
   ]);
   const overview = curve;
   let turn = steepest(curve);

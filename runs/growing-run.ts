@@ -77,7 +77,7 @@ export class GrowingRun {
 
   /**
    * Goes on with a plan that differs only in the next nanosecond: it may append clients whose first step is due then,
-   * append faults that strike then, and end faults then.
+   * append faults that hit then, and end faults then.
    *
    * @returns false, having changed nothing, if another event is due in that nanosecond. From the start, the two might
    *   happen in another order, so only a new run can follow the plan.

@@ -13,7 +13,7 @@ import { NOTHING_TESTED } from "./results/tested.ts";
 import type { RunPlanOptions, RunReport } from "./run.ts";
 import type { Finding } from "./scenario.ts";
 import type { RunFailure } from "./simulate-plan.ts";
-import { tryCalmly } from "./workloads/calm-repetition.ts";
+import { tryWithoutFaults } from "./workloads/fault-free-repetition.ts";
 
 /** Simulates and judges a plan once, on the design that is under test. */
 export type RunOnce = (plan: Plan, options: RunPlanOptions) => Promise<RunReport>;
@@ -33,7 +33,9 @@ export async function runAndRepeat(
   if (topology.workload !== undefined && report.data.state === "safe")
     return { ...report, data: { ...report.data, ofWorkload: true } };
   if (report.verdict !== "violated" || options.runsOnce === true || options.isRepetition === true) return report;
-  const problem = await tryCalmly(topology, plan, report, (design, calm) => runOn(design, calm, unobserved(options)));
+  const problem = await tryWithoutFaults(topology, plan, report, (design, faultFree) =>
+    runOn(design, faultFree, unobserved(options)),
+  );
   return problem === undefined ? report : withMistake(report, problem);
 }
 
@@ -80,7 +82,7 @@ async function runWithExcuses(run: RunOnce, plan: Plan, options: RunPlanOptions)
   const report = await run(plan, options);
   const excusing = report.faults.filter(excusesHarm);
   const beyond = new Set(excusing.map((fault) => fault.planned));
-  const from = Math.min(...excusing.map(({ strike }) => strike?.from ?? Infinity));
+  const from = Math.min(...excusing.map(({ injection }) => injection?.from ?? Infinity));
   // A later fault excuses no earlier harm.
   if (beyond.size === 0 || report.findings.some(({ time }) => time < from)) return report;
   const isViolated = report.verdict === "violated";
@@ -105,8 +107,8 @@ async function runWithExcuses(run: RunOnce, plan: Plan, options: RunPlanOptions)
 
 /** Whether writes were lost that a crash within the fault model may have taken, before the true time `from`. */
 function mayHideEarlierLoss({ data, faults }: RunReport, from: number): boolean {
-  const isEarlierCrash = ({ planned, strike }: FaultReport): boolean =>
-    definitionOf(planned.fault.kind).crash === true && strike !== undefined && strike.from < from;
+  const isEarlierCrash = ({ planned, injection }: FaultReport): boolean =>
+    definitionOf(planned.fault.kind).crash === true && injection !== undefined && injection.from < from;
   return data.harms.some(({ harm }) => harm === "lost-writes") && faults.some(isEarlierCrash);
 }
 

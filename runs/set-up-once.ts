@@ -53,11 +53,11 @@ export async function findPreparedDisks(
 ): Promise<PreparedDisks | undefined> {
   const program = realProgramOf(design);
   if (plan.preparedDisks === undefined || program === undefined) return undefined;
-  const calm = planSetUp(design, plan);
+  const faultFree = planSetUp(design, plan);
   const find = (when: Plan["preparedDisks"]): Promise<SetUp> => {
     // Plans that differ in anything else, such as in settings that the design ignores, share one set-up.
-    const variant = [when, design.place(calm.cluster), { ...calm.cluster, replicas: 0 }];
-    const make = (): Promise<SetUp> => setUp(design, calm, when === "always", options);
+    const variant = [when, design.place(faultFree.cluster), { ...faultFree.cluster, replicas: 0 }];
+    const make = (): Promise<SetUp> => setUp(design, faultFree, when === "always", options);
     return program.keepSetUp?.(JSON.stringify(variant), make) ?? make();
   };
   // The plan of a case says "always", but the hunt that has saved it has the same disks already.

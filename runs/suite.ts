@@ -36,7 +36,7 @@ export interface SuiteCase {
   readonly plan: Plan;
   /** The name or file of the scenario that drew the plan, if it is known. */
   readonly scenarioWord?: string | undefined;
-  /** The places in the plan of the faults that did not strike even when it failed. */
+  /** The places in the plan of the faults that did not hit even when it failed. */
   readonly idleFaults?: readonly number[] | undefined;
   /** The finding for which the case was saved, if it names one. */
   readonly shows?: Case["shows"] | undefined;

@@ -29,7 +29,7 @@ export function withSeed(out: Terminal, head: string, text: string, seed: number
   return wrap(start + text + (smallest && ` ·${smallest}`), out.width, " ".repeat(displayWidth(start)));
 }
 
-/** Prints which promises were judged, how many operations succeeded and which faults struck. */
+/** Prints which promises were judged, how many operations succeeded and which faults hit. */
 export function printTested(out: Terminal, counts: TestedCounts, indent: string): void {
   const hanging = indent + " ".repeat(LABEL_WIDTH + 1 + COUNT_WIDTH) + GAP;
   for (const { title, count, text } of testedLines(counts, out.language)) {

@@ -5,7 +5,7 @@ import type { MessageId } from "../messages/english.ts";
 import { render, type Language } from "../messages/render.ts";
 import { escaped, INVISIBLE, printable } from "../messages/printable.ts";
 
-/** An output stream with the language of its reader. It has colours only if a person reads it. */
+/** An output stream with the language of its reader. It has colours only if a user reads it. */
 export interface Terminal {
   readonly colours: boolean;
   /** Whether lines can be redrawn in place. */

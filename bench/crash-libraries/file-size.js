@@ -1,5 +1,5 @@
 /**
- * Prints the processor time that `crashTest` takes for two saves in the safe way of docs/crash-testing.md, by the size
+ * Prints the CPU time that `crashTest` takes for two saves in the safe way of docs/crash-testing.md, by the size
  * of the file.
  *
  * `npm run build && node bench/crash-libraries/file-size.js [posix]`

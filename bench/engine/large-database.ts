@@ -93,7 +93,7 @@ export async function measureLarge(engine: string, peers: string, directory: str
 }
 
 /**
- * Makes calls one after the other. Returns their processor time, their latencies, and the longest gap between two
+ * Makes calls one after the other. Returns their CPU time, their latencies, and the longest gap between two
  * timers.
  */
 async function measure(

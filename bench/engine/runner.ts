@@ -73,15 +73,15 @@ export class Runner {
 }
 
 /**
- * Waits for background work to end, that is, until this process uses hardly any processor time. LevelDB does not report
+ * Waits for background work to end, that is, until this process uses hardly any CPU time. LevelDB does not report
  * when its compactions are done, and those must not slow down the next engine's row.
  */
 export async function quiet(): Promise<void> {
-  for (let calm = 0; calm < 3;) {
+  for (let faultFree = 0; faultFree < 3;) {
     const before = process.cpuUsage();
     await new Promise((resolve) => setTimeout(resolve, 30));
     const { user, system } = process.cpuUsage(before);
-    calm = user + system < 3_000 ? calm + 1 : 0;
+    faultFree = user + system < 3_000 ? faultFree + 1 : 0;
   }
 }
 

@@ -8,7 +8,7 @@ export interface ProtocolFlaw {
   /** The address of the public report, if the flaw has one. */
   readonly source?: string;
   readonly changes: readonly Replacement[];
-  /** A course of events that would show the flaw to clients, written down before any hunt of it. */
+  /** A schedule of events that would show the flaw to clients, written down before any hunt of it. */
   readonly schedule?: string;
 }
 

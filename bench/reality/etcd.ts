@@ -67,7 +67,7 @@ class Etcd implements RealVariant {
   }
 
   leaderTime(): Duration {
-    return (this.leader.program as Program).processorTime();
+    return (this.leader.program as Program).cpuTime();
   }
 
   /** Kills the leader and starts it again. @returns the time from the kill until a survivor has acknowledged a write */

@@ -1,5 +1,5 @@
 import { SECOND, type Duration } from "../../host/time.ts";
-import { processorSeconds } from "../measure.ts";
+import { cpuSeconds } from "../measure.ts";
 
 /** From when to when something lasted. */
 export type Span = readonly [begin: number, end: number];
@@ -9,9 +9,9 @@ export function machineTime(): number {
   return Number(process.hrtime.bigint());
 }
 
-/** Returns the processor time that this process has used so far. */
-export function processorTime(): Duration {
-  return Math.round(processorSeconds() * SECOND);
+/** Returns the CPU time that this process has used so far. */
+export function cpuTime(): Duration {
+  return Math.round(cpuSeconds() * SECOND);
 }
 
 /** Returns how much of a span lies within others, which do not overlap. */

@@ -2,7 +2,7 @@ import type { FileSystem } from "../../host/file-system.ts";
 import type { Host } from "../../host/host.ts";
 import type { Duration } from "../../host/time.ts";
 import type { NodeState, TopologyNode } from "../../topologies/definition/topology.ts";
-import { machineTime, processorTime, type Span } from "./machine-time.ts";
+import { machineTime, cpuTime, type Span } from "./machine-time.ts";
 import { PauseWatch } from "./pauses.ts";
 
 /** Returns each request as it is, to measure round trips. */
@@ -17,19 +17,19 @@ export interface NodeUsage {
   readonly syncs: readonly Span[];
   /** When the process stood still. */
   readonly pauses: readonly Span[];
-  readonly processorTime: Duration;
+  readonly cpuTime: Duration;
 }
 
 /** Lets a node answer on {@link ECHO_PORT} and {@link USAGE_PORT}. */
 export function reportUsage(host: Host, node: TopologyNode): void {
   let syncs: Span[] = [];
-  let before = processorTime();
+  let before = cpuTime();
   const pauses = new PauseWatch();
   watchSyncs(host.fs("local"), (sync) => syncs.push(sync));
   host.net.serve(ECHO_PORT, async (request) => request);
   host.net.serve(USAGE_PORT, async () => {
-    const now = processorTime();
-    const usage: NodeUsage = { role: node.inspect().role, syncs, pauses: pauses.take(), processorTime: now - before };
+    const now = cpuTime();
+    const usage: NodeUsage = { role: node.inspect().role, syncs, pauses: pauses.take(), cpuTime: now - before };
     syncs = [];
     before = now;
     return Buffer.from(JSON.stringify(usage));

@@ -1,5 +1,5 @@
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { machineTime, processorTime, type Span } from "./machine-time.ts";
+import { machineTime, cpuTime, type Span } from "./machine-time.ts";
 
 /** How often the clock is read, if nothing holds up the process. */
 const INTERVAL: Duration = MILLISECOND;
@@ -14,9 +14,9 @@ export class PauseWatch {
   private pauses: Span[] = [];
 
   constructor() {
-    let [last, used] = [machineTime(), processorTime()];
+    let [last, used] = [machineTime(), cpuTime()];
     const poll = (): void => {
-      const [now, usedNow] = [machineTime(), processorTime()];
+      const [now, usedNow] = [machineTime(), cpuTime()];
       const pause = now - last - INTERVAL - (usedNow - used);
       if (pause >= SHORTEST) this.pauses.push([now - pause, now]);
       [last, used] = [now, usedNow];

@@ -40,7 +40,7 @@ export async function startPostgreSql(place: Testbed, programs: string): Promise
     });
   }
   const variant = (server: Program, itsPort: number, commit: "local" | "on"): RealVariant => ({
-    leaderTime: () => server.processorTime(),
+    leaderTime: () => server.cpuTime(),
     async connect() {
       const session = await Session.open(itsPort, password);
       await session.query(`SET synchronous_commit = ${commit}; PREPARE put AS ${UPSERT}`);

@@ -1,4 +1,4 @@
-/** Reads the processor times of other processes from Linux's /proc; see proc(5). */
+/** Reads the CPU times of other processes from Linux's /proc; see proc(5). */
 import { readdirSync, readFileSync } from "node:fs";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 
@@ -6,7 +6,7 @@ import { MILLISECOND, type Duration } from "../../host/time.ts";
 const TICK: Duration = 10 * MILLISECOND;
 
 /**
- * Returns the processor time that a process and all its descendants have used so far, including those that have ended.
+ * Returns the CPU time that a process and all its descendants have used so far, including those that have ended.
  */
 export function treeTime(root: number): Duration {
   const processes = readdirSync("/proc").flatMap((name) => (/^\d+$/.test(name) ? statusOf(Number(name)) : []));

@@ -73,8 +73,8 @@ export class Program {
     }
   }
 
-  /** Returns the processor time that it has used so far, with the processes that it has started. */
-  processorTime(): Duration {
+  /** Returns the CPU time that it has used so far, with the processes that it has started. */
+  cpuTime(): Duration {
     return treeTime(this.child.pid as number);
   }
 

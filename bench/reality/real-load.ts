@@ -8,7 +8,7 @@ import { OperationLog, type LoadRequest, type RecordedOperation } from "../../ru
 import type { ProcessCluster } from "../../tooling/process-cluster/process-cluster.ts";
 import type { ClusterClient } from "../../topologies/clients/client-interface.ts";
 import type { ClusterConfig, Topology } from "../../topologies/definition/topology.ts";
-import { machineTime, overlap, processorTime, type Span } from "./machine-time.ts";
+import { machineTime, overlap, cpuTime, type Span } from "./machine-time.ts";
 import { ECHO_PORT, USAGE_PORT, type NodeUsage } from "./node-usage.ts";
 import { PauseWatch } from "./pauses.ts";
 
@@ -35,7 +35,7 @@ export interface Conditions {
   /** Round trips between processes, without the time in which one of them stood still. */
   readonly roundTrips: readonly Duration[];
   /**
-   * The processor time per write in the busiest process. As the machine nears saturation, it also includes time spent
+   * The CPU time per write in the busiest process. As the machine nears saturation, it also includes time spent
    * waiting for a processor.
    */
   readonly writeCost: Duration;
@@ -49,7 +49,7 @@ export interface RealRun extends Conditions {
 
 /** The resources that the processes used in an interval. In `processorTimes`, the clients' process comes first. */
 interface Usage {
-  readonly processorTimes: readonly Duration[];
+  readonly cpuTimes: readonly Duration[];
   readonly clientPauses: readonly Span[];
   readonly nodes: readonly NodeUsage[];
 }
@@ -60,8 +60,8 @@ export class RealLoad {
   private readonly observer: Host;
   private readonly clients: readonly { readonly host: NetworkedNodeHost; readonly client: ClusterClient }[];
   private readonly pauses = new PauseWatch();
-  private before = processorTime();
-  /** The processor time that each process uses in a second without writes. */
+  private before = cpuTime();
+  /** The CPU time that each process uses in a second without writes. */
   private idle: readonly number[] = [];
 
   constructor(cluster: ProcessCluster, design: Topology, config: ClusterConfig, load: Load) {
@@ -78,7 +78,7 @@ export class RealLoad {
     await this.settle();
     await this.usage();
     await this.pingDuring(() => this.observer.clock.sleep(SECOND));
-    this.idle = (await this.usage()).processorTimes;
+    this.idle = (await this.usage()).cpuTimes;
   }
 
   async run(load: Load): Promise<RealRun> {
@@ -92,10 +92,8 @@ export class RealLoad {
       Promise.all(this.clients.map(({ host, client }) => runLoadClient(host, [client], fullLoad(load), surroundings))),
     );
     const seconds = (machineTime() - begin) / SECOND;
-    const { processorTimes, clientPauses, nodes } = await this.usage();
-    const costs = processorTimes.map(
-      (used, place) => (used - (this.idle[place] ?? 0) * seconds) / expectedOperations(load),
-    );
+    const { cpuTimes, clientPauses, nodes } = await this.usage();
+    const costs = cpuTimes.map((used, place) => (used - (this.idle[place] ?? 0) * seconds) / expectedOperations(load));
     const fromBegin = (spans: readonly Span[]): Span[] => spans.map(([from, to]) => [from - begin, to - begin]);
     return {
       writes: latenciesOf(log.operations),
@@ -105,7 +103,7 @@ export class RealLoad {
         const pauses = nodes[node]?.pauses ?? [];
         return span[1] - span[0] - Math.max(overlap(span, pauses), overlap(span, clientPauses));
       }),
-      writeCost: Math.round(withOthers(costs, sumOf(processorTimes) / (seconds * SECOND))),
+      writeCost: Math.round(withOthers(costs, sumOf(cpuTimes) / (seconds * SECOND))),
     };
   }
 
@@ -144,7 +142,7 @@ export class RealLoad {
   /** Returns what all processes have used since the last call. */
   private async usage(): Promise<Usage> {
     const { observer, cluster } = this;
-    const now = processorTime();
+    const now = cpuTime();
     const own = now - this.before;
     this.before = now;
     const clientPauses = this.pauses.take();
@@ -154,7 +152,7 @@ export class RealLoad {
         return JSON.parse(Buffer.from(answer).toString()) as NodeUsage;
       }),
     );
-    return { processorTimes: [own, ...nodes.map((node) => node.processorTime)], clientPauses, nodes };
+    return { cpuTimes: [own, ...nodes.map((node) => node.cpuTime)], clientPauses, nodes };
   }
 }
 

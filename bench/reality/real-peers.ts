@@ -20,7 +20,7 @@ export interface Writer {
 /** One way to run a system, such as on three nodes. */
 export interface RealVariant {
   connect(): Promise<Writer>;
-  /** Returns the processor time that the leader has used so far. */
+  /** Returns the CPU time that the leader has used so far. */
   leaderTime(): Duration;
 }
 

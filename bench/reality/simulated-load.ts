@@ -11,10 +11,10 @@ import type { ClusterConfig, Topology } from "../../topologies/definition/topolo
 import { overlap, type Span } from "./machine-time.ts";
 import { latenciesOf, type Conditions } from "./real-load.ts";
 
-/** The number of writes with which the simulated processor time of a write is found. */
+/** The number of writes with which the simulated CPU time of a write is found. */
 const SAMPLE = 1_000;
 const ROUNDS = 3;
-/** The simulated processor time of handling a message; see sim/network/host-stack.ts. */
+/** The simulated CPU time of handling a message; see sim/network/host-stack.ts. */
 const MESSAGE_COST: Duration = 5 * MICROSECOND;
 /** How long a simulation goes on after its last write, including the time until the cluster is ready. */
 const TIMEOUT: Duration = 2 * SECOND;
@@ -22,7 +22,7 @@ const TIMEOUT: Duration = 2 * SECOND;
 const databases = new PreparedDatabases();
 
 /**
- * Three nodes with logs of the usual size. The default sizes are small, so that hunts for bugs soon come to a full log.
+ * Three nodes with logs of the default size. The default sizes are small, so that hunts for bugs soon come to a full log.
  */
 export const CONFIG: ClusterConfig = {
   replicas: 2,
@@ -46,8 +46,8 @@ export async function simulate(design: Topology, load: Load, conditions: Conditi
 /**
  * Carries out a load.
  *
- * @param slower how many times more processor time everything takes than the simulator assumes
- * @returns the latency of each write, and the processor time of the node that needed most
+ * @param slower how many times more CPU time everything takes than the simulator assumes
+ * @returns the latency of each write, and the CPU time of the node that needed most
  */
 async function run(
   design: Topology,
@@ -91,7 +91,7 @@ async function run(
   if (failure !== undefined || crash !== undefined) {
     throw new Error(failure?.message ?? `${crash?.host} crashed: ${String(crash?.error)}`);
   }
-  const busiest = Math.max(...[...cluster.machines.values()].map(({ processorTime }) => processorTime));
+  const busiest = Math.max(...[...cluster.machines.values()].map(({ cpuTime }) => cpuTime));
   return { latencies: latenciesOf(operations), busiest };
 }
 
@@ -100,7 +100,7 @@ async function run(
  * thus pauses all of them at once.
  */
 function pausesIn({ nodes, clientPauses }: Conditions): PlannedFault[] {
-  const strikes = (pauses: readonly Span[], on: FaultSubject): PlannedFault[] =>
+  const affects = (pauses: readonly Span[], on: FaultSubject): PlannedFault[] =>
     pauses.map(([from, to]) => {
       const at = Math.max(0, Math.round(from));
       return { at, lasts: Math.round(to - from), duringWrite: false, on, fault: { kind: "pause" } };
@@ -108,9 +108,9 @@ function pausesIn({ nodes, clientPauses }: Conditions): PlannedFault[] {
   const ofNodes = nodes.flatMap(({ role, pauses }, place) => {
     // Match nodes by role and not by name, because a different node may lead in the simulation.
     const choice = nodes.slice(0, place).filter((other) => other.role === role).length;
-    return strikes(pauses, { role: role === "none" ? "node" : role, choice });
+    return affects(pauses, { role: role === "none" ? "node" : role, choice });
   });
-  const ofClients = strikes(clientPauses, { role: "client", choice: 0, count: LOAD_CLIENTS.length });
+  const ofClients = affects(clientPauses, { role: "client", choice: 0, count: LOAD_CLIENTS.length });
   return [...ofNodes, ...ofClients].sort((a, b) => a.at - b.at);
 }
 

@@ -43,7 +43,7 @@ const SETTINGS = {
 
 /** The simulated machine. */
 export interface Model extends Hardware {
-  /** Processor time that each request costs in addition to the simulator's own. */
+  /** CPU time that each request costs in addition to the simulator's own. */
   readonly surcharge?: Duration;
 }
 
@@ -84,7 +84,7 @@ function simulateThroughput({ design }: Variant, { simulation, config, nodes }: 
       const client = design.connect(host, config);
       for (;;) {
         await client.execute({ op: "write", key: keyOf(begun++), value: VALUE }, PRIMARY);
-        const [now, used] = [simulation.kernel.now, leader.processorTime];
+        const [now, used] = [simulation.kernel.now, leader.cpuTime];
         if (++answered === LOAD.warmUp) first = { now, used };
         if (answered === LOAD.warmUp + LOAD.writes)
           resolve({ writes: LOAD.writes, duration: now - first.now, leaderTime: used - first.used });

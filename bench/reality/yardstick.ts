@@ -31,7 +31,7 @@ export interface Hardware {
   readonly roundTrips: readonly Duration[];
 }
 
-/** The writes that were answered in a time, and the processor time that the leader used in it. */
+/** The writes that were answered in a time, and the CPU time that the leader used in it. */
 export interface Throughput {
   readonly writes: number;
   readonly duration: Duration;

@@ -9,7 +9,7 @@ import { findTopology } from "../../loading/find-topology.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { processorSeconds } from "../measure.ts";
+import { cpuSeconds } from "../measure.ts";
 
 export interface HuntJob {
   /** The name of the adapter's file. */
@@ -17,7 +17,7 @@ export interface HuntJob {
   /** The numbers of the mistakes that are switched on together. */
   readonly mistakes: readonly number[];
   readonly seed: number;
-  /** The most processor time, the survey included. */
+  /** The most CPU time, the profile included. */
   readonly seconds: number;
   /** A mistake is switched off after this many findings, so that it hides no rarer one. */
   readonly maxFindings: number;
@@ -26,7 +26,7 @@ export interface HuntJob {
 export interface Sighting {
   /** Undefined if no mistake fails the plan alone. */
   readonly mistake: number | undefined;
-  /** The processor time that the hunt had taken by then. */
+  /** The CPU time that the hunt had taken by then. */
   readonly seconds: number;
   readonly scenario: string;
 }
@@ -41,7 +41,7 @@ export interface HuntRecord {
 /** A native program runs in child processes. proc(5) has their time, in hundredths of a second. */
 function countSeconds(): number {
   const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1)?.split(" ") ?? [];
-  return processorSeconds() + (Number(fields[13]) + Number(fields[14])) / 100;
+  return cpuSeconds() + (Number(fields[13]) + Number(fields[14])) / 100;
 }
 
 /** Runs each plan with the mistakes, but lets the hunt see only runs that pass, so that it goes on after a finding. */
@@ -76,7 +76,7 @@ class MistakeCounter {
       runOnThisThread(await this.stopClock(() => this.load(mistakes)))(...given);
     const present = this.job.mistakes.filter((each) => this.countFindings(each) < this.job.maxFindings);
     if (present.length === 0 || this.seconds >= this.job.seconds) return void this.ended.abort();
-    if (more?.surveys !== undefined || this.failedPlans.has(plan)) return runWith([]);
+    if (more?.profiles !== undefined || this.failedPlans.has(plan)) return runWith([]);
     const run = await runWith(present);
     // The hunt repeats the failure of a lone node on the cluster.
     if (run.verdict !== "violated" || plan.cluster.isLone === true) return run;

@@ -2,7 +2,7 @@
  * The process that searches for the benchmark `search`. It is bundled with the sources of any checkout, so it may use only
  * what the version that it is compared with has too. It leaves out the shrinking and the story, which often take longer than the search.
  */
-import { makeSurvey, runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
+import { makeProfile, runOnThisThread, runQuickly, thisThread } from "../../hunt/plan-runner.ts";
 import { huntSchedule } from "../../hunt/schedule.ts";
 import { Search, type Attempt, type TriedPlan } from "../../hunt/search.ts";
 import { findTopology } from "../../loading/find-topology.ts";
@@ -10,9 +10,9 @@ import { loadTopology } from "../../loading/load-topology.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { plantedDesignBugs } from "../../scenarios/bugs/catalogue.ts";
-import { isComplete, surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { isComplete, profileDesign } from "../../scenarios/profile/design-profile.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import { processorSeconds } from "../measure.ts";
+import { cpuSeconds } from "../measure.ts";
 
 export interface SearchJob {
   /** The id of a built-in design, or the path of a model. */
@@ -23,7 +23,7 @@ export interface SearchJob {
   readonly without?: readonly string[];
   readonly seed: number;
   readonly runs: number;
-  /** The most processor time, the survey included. */
+  /** The most CPU time, the profile included. */
   readonly seconds: number;
 }
 
@@ -31,7 +31,7 @@ export interface SearchResult {
   readonly runs: number;
   readonly seconds: number;
   readonly ended?: SearchEnd;
-  /** The runs and the processor time of each scenario. */
+  /** The runs and the CPU time of each scenario. */
   readonly scenarios: Readonly<Record<string, { runs: number; seconds: number }>>;
   /** The names of the coverage points that some run reached. */
   readonly marks: readonly string[];
@@ -63,16 +63,16 @@ async function judgeEnd({ plan, run, otherFingerprint }: Attempt, { correct }: S
 
 async function searchDesign(job: SearchJob): Promise<SearchResult> {
   const design = await loadDesign(job.design);
-  const begun = processorSeconds();
+  const begun = cpuSeconds();
   const run = runOnThisThread(design);
-  let survey = await surveyDesign(design, thisThread);
-  let schedule = huntSchedule(design, survey);
+  let profile = await profileDesign(design, thisThread);
+  let schedule = huntSchedule(design, profile);
   let turns = 0;
   const drawNext = async (): Promise<Plan> => {
     for (;;) {
-      while (!isComplete(design, survey) && turns >= schedule.countOpeningRuns(job.seed)) {
-        survey = await makeSurvey(design, survey, thisThread);
-        schedule = huntSchedule(design, survey);
+      while (!isComplete(design, profile) && turns >= schedule.countOpeningRuns(job.seed)) {
+        profile = await makeProfile(design, profile, thisThread);
+        schedule = huntSchedule(design, profile);
       }
       const { scenario, seed } = schedule.runAt(turns++, job.seed);
       if (job.without?.includes(scenario.name) !== true) return drawPlan(scenario, design.id, seed);
@@ -84,19 +84,19 @@ async function searchDesign(job: SearchJob): Promise<SearchResult> {
   };
   const scenarios: Record<string, { runs: number; seconds: number }> = {};
   const marks = new Set<string>();
-  let countedUntil = processorSeconds();
+  let countedUntil = cpuSeconds();
   const onCounted = ({ plan, run }: Attempt): void => {
     const spent = (scenarios[plan.scenario] ??= { runs: 0, seconds: 0 });
-    const now = processorSeconds();
+    const now = cpuSeconds();
     spent.runs++;
     spent.seconds += now - countedUntil;
     countedUntil = now;
     for (const mark of run.marks ?? []) marks.add(mark);
   };
   const search = new Search({ endsAtStall: true });
-  const isTimeUp = (): boolean => processorSeconds() - begun >= job.seconds;
+  const isTimeUp = (): boolean => cpuSeconds() - begun >= job.seconds;
   await search.run({ tryAt, run, runs: job.runs, workers: 1, isTimeUp, onCounted });
-  const seconds = processorSeconds() - begun;
+  const seconds = cpuSeconds() - begun;
   const ended = search.decisive && (await judgeEnd(search.decisive, job));
   return { runs: search.runs, seconds, scenarios, marks: [...marks], ...(ended && { ended }) };
 }

@@ -80,7 +80,7 @@ export function createDesign(start: StartService, workload: Workload): Design {
   });
 }
 
-const PATIENCE = 3_600 * SECOND;
+const CLIENT_TIMEOUT = 3_600 * SECOND;
 
 export const WRITE_AND_READ: ScenarioFile = {
   summary: "one write and one read, without faults",
@@ -93,7 +93,7 @@ export const WRITE_AND_READ: ScenarioFile = {
       {
         name: "client",
         workload: "register",
-        patience: PATIENCE,
+        patience: CLIENT_TIMEOUT,
         steps: [
           { wait: 0, operation: { op: "write", key: "k", value: "1", bytes: 8 } },
           { wait: 0, operation: { op: "read", key: "k" } },
@@ -101,6 +101,6 @@ export const WRITE_AND_READ: ScenarioFile = {
       },
     ],
     faults: [],
-    limit: 2 * PATIENCE,
+    limit: 2 * CLIENT_TIMEOUT,
   }),
 };

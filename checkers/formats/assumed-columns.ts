@@ -4,7 +4,7 @@ import { SEPARATORS, type Header } from "./csv-entries.ts";
 import { isTime } from "./entry-clock.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { typeOf } from "./recorder-events.ts";
-import { ASKING, KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
+import { ASKING, KNOWN_FUNCTIONS, commonFunction } from "./common-names.ts";
 
 /** The number of rows to look at. */
 const MAX_ROWS = 1_000;
@@ -32,7 +32,7 @@ export function assumedColumns(lines: readonly string[]): Header | undefined {
     if (first.length < MIN_COLUMNS || rows.length < texts.length) continue;
     if (rows.some(({ length }) => length !== first.length)) continue;
     const columns = first.map((_, at) => rows.map((row) => (row[at] ?? "").trim()));
-    const f = columns.findIndex((column) => column.every((name) => KNOWN_FUNCTIONS.has(usualFunction(name))));
+    const f = columns.findIndex((column) => column.every((name) => KNOWN_FUNCTIONS.has(commonFunction(name))));
     if (f === -1) continue;
     const type = columns.findIndex((column) => column.every((word) => typeOf(word) !== undefined));
     const names = type === -1 ? ofOperations(columns, f) : ofEvents(columns, type, f);
@@ -49,7 +49,7 @@ export function assumedColumns(lines: readonly string[]): Header | undefined {
 /** Names the columns of a table in which each row is an invocation or a completion. */
 function ofEvents(columns: readonly Row[], type: number, f: number): string[] | undefined {
   const types = (columns[type] ?? []).map(typeOf);
-  const asks = (columns[f] ?? []).map((name) => ASKING.has(usualFunction(name)));
+  const asks = (columns[f] ?? []).map((name) => ASKING.has(commonFunction(name)));
   const others = [...columns.keys()].filter((at) => at !== type && at !== f);
   const asked = types.flatMap((each, row) => (each === "invoke" && asks[row] === true ? [row] : []));
   // The value column is the only column that is blank in every invocation of a read, but not in all rows.

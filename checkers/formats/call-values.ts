@@ -1,7 +1,7 @@
 import { isTransaction } from "../transactions/micro-operation.ts";
 import { answerIn } from "./reported-outcome.ts";
-import { isMap, nameOrNumber, fieldFor, type Fields } from "./usual-fields.ts";
-import { ASKING, withUsualSteps } from "./usual-names.ts";
+import { isMap, nameOrNumber, fieldFor, type Fields } from "./common-fields.ts";
+import { ASKING, withUsualSteps } from "./common-names.ts";
 
 /** The key and the value of an entry, not yet validated. */
 interface CallValues {

@@ -1,8 +1,8 @@
 import type { HistoryValue } from "../history.ts";
 import { identityOf } from "../support/identity.ts";
 import { isError, isStatusWord } from "./reported-outcome.ts";
-import { fieldFor, isMap, roleOf, type Fields } from "./usual-fields.ts";
-import { ASKING, CONDITIONAL } from "./usual-names.ts";
+import { fieldFor, isMap, roleOf, type Fields } from "./common-fields.ts";
+import { ASKING, CONDITIONAL } from "./common-names.ts";
 
 /** Functions that replace a value, and may return the old one. */
 const REPLACING: ReadonlySet<string> = new Set(["write", "put", "append", "delete"]);

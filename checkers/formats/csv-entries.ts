@@ -9,15 +9,15 @@ import { LineSplitter } from "./syntax/line-splitter.ts";
 import type { TextParts } from "./syntax/text-parts.ts";
 import { listTimeFields } from "./timed-operations.ts";
 import { untimedEntry } from "./untimed-entry.ts";
-import { entryRoleOf, plainName, roleOf, type Fields } from "./usual-fields.ts";
+import { entryRoleOf, plainName, roleOf, type Fields } from "./common-fields.ts";
 
 export const SEPARATORS = [",", ";", "\t", "|"] as const;
 
 /** Maps standard field names to the names that a file uses instead, such as {key: "cell"}. */
 export type ColumnNames = Readonly<Record<string, string>>;
 
-/** Returns the usual name of a field. */
-export function usualName(name: string, columns: ColumnNames): string {
+/** Returns the common name of a field. */
+export function commonName(name: string, columns: ColumnNames): string {
   const plain = plainName(name);
   return Object.entries(columns).find(([, given]) => plainName(given) === plain)?.[0] ?? name;
 }
@@ -49,7 +49,7 @@ export function csvHeader(line: string, columns: ColumnNames = {}): Header | und
     const header = line.replace(/^#/, "").trimEnd();
     const fields = csvFields(header, separator);
     if (typeof fields === "string") continue;
-    const names = fields.map((name) => usualName(name.trim(), columns));
+    const names = fields.map((name) => commonName(name.trim(), columns));
     const roles = names.map(entryRoleOf);
     const known = roles.filter((role) => role !== undefined).length;
     if ((!roles.includes("type") && !roles.includes("function")) || known < 2) continue;
@@ -131,7 +131,7 @@ export class CsvEntries implements TextParts {
     // Spreadsheets write empty rows as bare separators, and each of several joined files has its own header.
     if (
       fields.every((field) => field.trim() === "") ||
-      fields.every((field, at) => usualName(field.trim(), this.columns) === names[at])
+      fields.every((field, at) => commonName(field.trim(), this.columns) === names[at])
     )
       return;
     this.requireWhole(fields, names.length, line);

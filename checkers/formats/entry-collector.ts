@@ -15,12 +15,12 @@ import { orderEntries } from "./order-entries.ts";
 import { keyText, missing, noOperation, operationRecord, type OperationRecord } from "./operation-record.ts";
 import type { WholeOperation } from "./porcupine.ts";
 import { msg } from "../../host/text/translatable.ts";
-import { isOperation, type Fields } from "./usual-fields.ts";
+import { isOperation, type Fields } from "./common-fields.ts";
 import type { ColumnNames } from "./csv-entries.ts";
 import { PossibleKeys } from "./possible-keys.ts";
 import { PossibleOutcomes } from "./possible-outcomes.ts";
 import { ReadingDoubts } from "./reading-doubts.ts";
-import { usualFunction } from "./usual-names.ts";
+import { commonFunction } from "./common-names.ts";
 
 /** Options for reading a history. */
 export interface ReadOptions {
@@ -151,7 +151,7 @@ export class EntryCollector {
     this.refusesPairs = !keyed && !takesPairs;
     if (keyed) this.pairs = new KeyedPairs(this.keyTypes);
     this.nilUnknown = nilUnknown;
-    this.skip = new Set(skip.map(usualFunction));
+    this.skip = new Set(skip.map(commonFunction));
     this.newStore = newStore;
     this.joiner = new OperationJoiner(true, newStore?.());
   }

@@ -1,4 +1,4 @@
-import { isMap, roleOf, fieldFor, type Fields } from "./usual-fields.ts";
+import { isMap, roleOf, fieldFor, type Fields } from "./common-fields.ts";
 
 /**
  * Flattens an entry that a Rust program serialized. The function may be an enum variant with its arguments, as in

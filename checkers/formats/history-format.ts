@@ -7,7 +7,7 @@ import { pythonLiteral } from "./syntax/python-literal.ts";
 import { RecordLines } from "./syntax/record-lines.ts";
 import { rowSyntaxOf } from "./row-entry.ts";
 import { msg } from "../../host/text/translatable.ts";
-import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
+import { KNOWN_FUNCTIONS, commonFunction } from "./common-names.ts";
 
 /** The file formats of histories. */
 export type HistoryFormat = "json-lines" | "json-array" | "edn" | "jepsen-log" | "log-of-maps" | "csv";
@@ -144,6 +144,6 @@ function beginsWithRow(text: string): boolean {
   const [, row = ""] = /^\s*(?:[[(]\s*)?(\[[^[\]{}]*\]|\([^(){}]*\))/.exec(text) ?? [];
   const parts = pythonLiteral(row);
   return (
-    Array.isArray(parts) && parts.some((part) => typeof part === "string" && KNOWN_FUNCTIONS.has(usualFunction(part)))
+    Array.isArray(parts) && parts.some((part) => typeof part === "string" && KNOWN_FUNCTIONS.has(commonFunction(part)))
   );
 }

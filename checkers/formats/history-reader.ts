@@ -1,7 +1,7 @@
 import { checkKeys } from "../../host/check-keys.ts";
 import type { OperationStore } from "../history.ts";
 import { assumedColumns } from "./assumed-columns.ts";
-import { csvHeader, CsvEntries, usualName, type ColumnNames } from "./csv-entries.ts";
+import { csvHeader, CsvEntries, commonName, type ColumnNames } from "./csv-entries.ts";
 import { EntryCollector, type CollectedHistory, type ReadOptions } from "./entry-collector.ts";
 import { parseEdn } from "./syntax/edn.ts";
 import { EdnNames } from "./syntax/edn-names.ts";
@@ -28,7 +28,7 @@ import { SkippedLines } from "./skipped-lines.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
 import { TimedOperations } from "./timed-operations.ts";
 import { msg } from "../../host/text/translatable.ts";
-import { COLUMNS, isMap, type Fields } from "./usual-fields.ts";
+import { COLUMNS, isMap, type Fields } from "./common-fields.ts";
 import { historyWithin } from "./history-within.ts";
 
 export type { ReadOptions };
@@ -193,7 +193,7 @@ export class HistoryReader {
 
   /** Gives the fields that have other names the usual ones. */
   private renamed(entry: Fields): Fields {
-    const fields = Object.entries(entry).map(([name, value]) => [usualName(name, this.columns), value] as const);
+    const fields = Object.entries(entry).map(([name, value]) => [commonName(name, this.columns), value] as const);
     for (const [name] of fields) this.missing.delete(name);
     return Object.fromEntries(fields);
   }

@@ -1,6 +1,6 @@
 /** Finds the entries of a history in a value that holds all of them. */
 import { HISTORY_NAMES } from "./syntax/lines-within.ts";
-import { fieldFor, isOperation, plainName, roleOf, type Fields } from "./usual-fields.ts";
+import { fieldFor, isOperation, plainName, roleOf, type Fields } from "./common-fields.ts";
 
 const LIST_NAME = new RegExp(`^(?:${HISTORY_NAMES})$`, "i");
 

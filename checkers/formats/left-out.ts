@@ -1,12 +1,12 @@
 import { msg } from "../../host/text/translatable.ts";
 import { excerpt, HistoryFormatError } from "./format-error.ts";
 import type { OperationRecord } from "./operation-record.ts";
-import { fieldFor, isMap, type Fields } from "./usual-fields.ts";
-import { ASKING, KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
+import { fieldFor, isMap, type Fields } from "./common-fields.ts";
+import { ASKING, KNOWN_FUNCTIONS, commonFunction } from "./common-names.ts";
 
 /** Returns whether any model knows a function, which may have a namespace. */
 export function isOfClient(name: string): boolean {
-  const f = usualFunction(name.slice(name.lastIndexOf("/") + 1));
+  const f = commonFunction(name.slice(name.lastIndexOf("/") + 1));
   return KNOWN_FUNCTIONS.has(f) || ASKING.has(f) || f === "send" || f === "scan" || f === "deposit";
 }
 

@@ -4,8 +4,8 @@ import { excerpt, HistoryFormatError } from "./format-error.ts";
 import { printedRecords } from "./printed-records.ts";
 import { typeInMessage, typeOf } from "./recorder-events.ts";
 import { untimedEntry } from "./untimed-entry.ts";
-import { entryRoleOf, plainName, fieldFor, roleOf, type Fields } from "./usual-fields.ts";
-import { KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
+import { entryRoleOf, plainName, fieldFor, roleOf, type Fields } from "./common-fields.ts";
+import { KNOWN_FUNCTIONS, commonFunction } from "./common-names.ts";
 
 /** Matches a field as logs write it: name=value or name:value. A value with spaces is in quotes or brackets. */
 const FIELD =
@@ -82,7 +82,7 @@ function hasKnownWord(fields: Fields): boolean {
   const f = fieldFor(fields, "function");
   const words = Object.keys(fields).flatMap((name) => (entryRoleOf(name) === "type" ? [fields[name]] : []));
   return (
-    [f, ...words].some((word) => typeof word === "string" && KNOWN_FUNCTIONS.has(usualFunction(word))) ||
+    [f, ...words].some((word) => typeof word === "string" && KNOWN_FUNCTIONS.has(commonFunction(word))) ||
     words.some((word) => typeOf(word) !== undefined)
   );
 }

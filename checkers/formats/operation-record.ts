@@ -8,8 +8,8 @@ import { isTransaction } from "../transactions/micro-operation.ts";
 import { plainValue, requireExact } from "./syntax/plain-value.ts";
 import { withReplyAsStatus } from "./reported-outcome.ts";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
-import { nameOrNumber, fieldFor, type Fields } from "./usual-fields.ts";
-import { ASKING, usualFunction, usualProcess } from "./usual-names.ts";
+import { nameOrNumber, fieldFor, type Fields } from "./common-fields.ts";
+import { ASKING, commonFunction, usualProcess } from "./common-names.ts";
 
 const KINDS: ReadonlySet<unknown> = new Set<HistoryEntry["type"]>(["invoke", "ok", "fail", "info"]);
 
@@ -76,7 +76,7 @@ export function operationRecord(data: unknown, line: number): OperationRecord {
   const valid = entry as unknown as ValidFields;
   const { type, process = nameOrNumber(fieldFor(entry, "process")), time, node, position } = valid;
   const { error } = entry;
-  const f = typeof valid.f === "string" ? usualFunction(valid.f) : undefined;
+  const f = typeof valid.f === "string" ? commonFunction(valid.f) : undefined;
   const isNothing = type === "ok" && f !== undefined && ASKING.has(f) && (entry["value"] ?? null) === null;
   const { key, value } = callValuesOf(isNothing ? withReplyAsStatus(entry, f, line) : entry, type, f);
   const empty = Array.isArray(value) && value.length === 0;

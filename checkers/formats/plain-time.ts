@@ -1,4 +1,4 @@
-import { isMap, plainName } from "./usual-fields.ts";
+import { isMap, plainName } from "./common-fields.ts";
 
 /** Matches a duration as Go and Rust print it, such as 1m2.5s. */
 const DURATION = /^(?:\d+(?:\.\d+)?(?:h|ms|m|s|us|µs|μs|ns))+$/;

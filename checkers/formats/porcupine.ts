@@ -6,8 +6,8 @@ import { plainTime } from "./plain-time.ts";
 import { plainValue } from "./syntax/plain-value.ts";
 import { msg } from "../../host/text/translatable.ts";
 import { isError, isMiss } from "./reported-outcome.ts";
-import { isMap, fieldFor, withUsualFields } from "./usual-fields.ts";
-import { ASKING, KNOWN_FUNCTIONS, usualFunction } from "./usual-names.ts";
+import { isMap, fieldFor, withCommonFields } from "./common-fields.ts";
+import { ASKING, KNOWN_FUNCTIONS, commonFunction } from "./common-names.ts";
 
 /** A number, or the text of one that is too long. */
 const NumberSchema = v.union([v.number(), v.string()]);
@@ -58,7 +58,7 @@ interface Asked {
  */
 export function porcupineOperation(data: unknown, line: number): WholeOperation | undefined {
   if (!has(data, "Call") && !has(data, "call")) return undefined;
-  const record = withUsualFields(data as object);
+  const record = withCommonFields(data as object);
   // Other recorders also have a field `call`, but they name the function in the record instead of in `input`.
   if (!isMap(record["input"]) && typeof fieldFor(record, "function") === "string") return undefined;
   const parsed = v.safeParse(OperationSchema, record, { abortEarly: true });
@@ -165,7 +165,7 @@ function functionOf(op: unknown, keyed: boolean): string | undefined {
   if (typeof op === "boolean") return (keyed ? KEYED : UNKEYED)[op ? 0 : 1];
   if (typeof op !== "string") return undefined;
   // In a store with keys, a set is a put.
-  const name = op.toLowerCase() === "set" ? "put" : usualFunction(op);
+  const name = op.toLowerCase() === "set" ? "put" : commonFunction(op);
   return KNOWN_FUNCTIONS.has(name) ? name : undefined;
 }
 

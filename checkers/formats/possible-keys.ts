@@ -1,5 +1,5 @@
 import type { OperationRecord } from "./operation-record.ts";
-import { isUnknownField } from "./usual-fields.ts";
+import { isUnknownField } from "./common-fields.ts";
 
 /** The number of entries to look at. */
 const MAX_ENTRIES = 1_000;

@@ -1,6 +1,6 @@
 import type { OperationRecord } from "./operation-record.ts";
-import { isUnknownField, type Fields } from "./usual-fields.ts";
-import { ASKING } from "./usual-names.ts";
+import { isUnknownField, type Fields } from "./common-fields.ts";
+import { ASKING } from "./common-names.ts";
 
 /** The number of entries to look at. */
 const MAX_ENTRIES = 1_000;

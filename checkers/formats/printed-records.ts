@@ -2,7 +2,7 @@ import { msg } from "../../host/text/translatable.ts";
 import { cellValue } from "./syntax/cell-value.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { MAX_DEPTH, TOO_DEEP } from "../text/nesting.ts";
-import { roleOf, type Fields } from "./usual-fields.ts";
+import { roleOf, type Fields } from "./common-fields.ts";
 
 /** A record as a program prints it, with the place of its brackets in the line. */
 interface PrintedRecord {

@@ -1,8 +1,8 @@
 import { msg } from "../../host/text/translatable.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import type { OperationRecord } from "./operation-record.ts";
-import { isMap, isUnknownField, plainName, roleOf, fieldFor, type Fields } from "./usual-fields.ts";
-import { ASKING } from "./usual-names.ts";
+import { isMap, isUnknownField, plainName, roleOf, fieldFor, type Fields } from "./common-fields.ts";
+import { ASKING } from "./common-names.ts";
 
 /** Matches texts that programs write for a missing value, or for success. */
 const WORD = /^(?:|none|null|nil|<nil>|\(nil\)|undefined|nan|n\/a|not[ _]?found|ok|success|done)$/i;

@@ -1,6 +1,6 @@
 import type { HistoryEntry } from "../history.ts";
 import { reportedOutcome, withReplyAsStatus } from "./reported-outcome.ts";
-import { isOperation, plainName, roleOf, fieldFor, withUsualFields, type Fields } from "./usual-fields.ts";
+import { isOperation, plainName, roleOf, fieldFor, withCommonFields, type Fields } from "./common-fields.ts";
 
 type Type = HistoryEntry["type"];
 
@@ -24,7 +24,7 @@ function typed(type: Type, names: string): (readonly [string, Type])[] {
   return names.split(" ").map((name) => [name, type]);
 }
 
-const USUAL: ReadonlySet<unknown> = new Set<Type>(["invoke", "ok", "fail", "info"]);
+const DEFAULT: ReadonlySet<unknown> = new Set<Type>(["invoke", "ok", "fail", "info"]);
 
 /** Gives the events of other recorders the type and the function that Jepsen's entries have. */
 export class RecorderEvents {
@@ -40,12 +40,12 @@ export class RecorderEvents {
    */
   entryOf(data: unknown, line: number): unknown {
     if (typeof data !== "object" || data === null || Array.isArray(data)) return data;
-    if ("type" in data && USUAL.has(data.type) && "f" in data && typeof data.f === "string") return data;
-    const fields = withUsualFields(data);
+    if ("type" in data && DEFAULT.has(data.type) && "f" in data && typeof data.f === "string") return data;
+    const fields = withCommonFields(data);
     if (!isOperation(data) && (this.field === undefined || !(this.field in fields))) return data;
-    this.field ??= USUAL.has(fields["type"]) ? "type" : invokingField(fields);
+    this.field ??= DEFAULT.has(fields["type"]) ? "type" : invokingField(fields);
     // Transactions need no function, as in Elle's histories, and so no change.
-    if (this.field === "type" && USUAL.has(fields["type"]) && fieldFor(fields, "function") === undefined) {
+    if (this.field === "type" && DEFAULT.has(fields["type"]) && fieldFor(fields, "function") === undefined) {
       return this.joined(fields);
     }
     const { [this.field ?? "type"]: word, ...others } = fields;
@@ -56,7 +56,7 @@ export class RecorderEvents {
     // here, because they may only say whether the condition of a compare-and-set held.
     const hasFailed =
       type === "ok" &&
-      !USUAL.has(word) &&
+      !DEFAULT.has(word) &&
       reportedOutcome({ ...withReplyAsStatus(others, f, line), success: undefined, ok: undefined }, line) === "info";
     return this.joined({ ...others, type: hasFailed ? "info" : type, ...(f === undefined ? {} : { f }) });
   }

@@ -1,7 +1,7 @@
 import { msg } from "../../host/text/translatable.ts";
 import { HistoryFormatError } from "./format-error.ts";
-import { isMap, plainName, roleOf, fieldFor, withUsualFields, type Fields } from "./usual-fields.ts";
-import { ASKING } from "./usual-names.ts";
+import { isMap, plainName, roleOf, fieldFor, withCommonFields, type Fields } from "./common-fields.ts";
+import { ASKING } from "./common-names.ts";
 
 /** How an operation ended. A read that missed found nothing. */
 type Reported = "ok" | "missed" | "info";
@@ -40,7 +40,7 @@ export function isStatusWord(answer: unknown): boolean {
 export function answerIn(entry: object): unknown {
   const answer = fieldFor(entry, "answer");
   const value = isMap(answer) ? fieldFor(answer, "value") : undefined;
-  if (value !== undefined) return isMap(answer) && isAbsent(withUsualFields(answer)) ? null : value;
+  if (value !== undefined) return isMap(answer) && isAbsent(withCommonFields(answer)) ? null : value;
   const hasValue =
     (isStatusWord(answer) || isMap(answer)) && Object.keys(entry).some((name) => roleOf(name) === "value");
   return hasValue ? undefined : answer;

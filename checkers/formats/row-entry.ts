@@ -1,6 +1,6 @@
 import { HistoryFormatError } from "./format-error.ts";
 import { msg } from "../../host/text/translatable.ts";
-import type { Fields } from "./usual-fields.ts";
+import type { Fields } from "./common-fields.ts";
 
 /**
  * Matches a process and a type in brackets, perhaps within an outer list. Its groups are that list and the type's

@@ -5,7 +5,7 @@ import { completionIn, isOfClient, otherForm } from "./left-out.ts";
 import { parseLeadingEdn } from "./syntax/edn.ts";
 import { requireShallow } from "./syntax/plain-value.ts";
 import { pythonLiteral } from "./syntax/python-literal.ts";
-import { isMap, type Fields } from "./usual-fields.ts";
+import { isMap, type Fields } from "./common-fields.ts";
 
 /** Matches a line of Jepsen's logger of operations that begins with a process. */
 const BEGINS_AS_OPERATION = /\bjepsen\.(?:util|print)(?:\s+-|:)?\s+\d+(?:\s*(?::|$|(?:invoke|ok|fail|info)\b)|\t)/;

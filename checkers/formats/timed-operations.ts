@@ -7,8 +7,8 @@ import { plainTime } from "./plain-time.ts";
 import type { WholeOperation } from "./porcupine.ts";
 import { isInvocation } from "./recorder-events.ts";
 import { answerIn, isFailure, reportedOutcome, withReplyAsStatus } from "./reported-outcome.ts";
-import { isMap, isOperation, plainName, fieldFor, roleOf, withUsualFields, type Fields } from "./usual-fields.ts";
-import { ASKING, CONDITIONAL, usualFunction } from "./usual-names.ts";
+import { isMap, isOperation, plainName, fieldFor, roleOf, withCommonFields, type Fields } from "./common-fields.ts";
+import { ASKING, CONDITIONAL, commonFunction } from "./common-names.ts";
 
 /** The names of the times at which an operation began and ended, without what {@link SUFFIX} matches. */
 const SPANS =
@@ -79,7 +79,7 @@ export class TimedOperations {
     this.started = true;
     if (this.span === undefined) return undefined;
     const { begin: from, end: to = "", duration = "" } = this.span;
-    const { [from]: since, [to]: until, [duration]: lasted, ...fields } = withUsualFields(data);
+    const { [from]: since, [to]: until, [duration]: lasted, ...fields } = withCommonFields(data);
     const begin = plainTime(since);
     if ((begin ?? null) === null) {
       if (fields["type"] === "invoke" || OUTCOMES.has(fields["type"]) || isInvocation(data)) return undefined;
@@ -120,10 +120,10 @@ function split(given: Fields, begin: Time, end: Time | undefined, clock: string,
   // The function may stand among the arguments.
   const { input } = given;
   const hasInside = isMap(input) && fieldFor(given, "function") === undefined;
-  const all: Fields = hasInside ? { ...given, ...withUsualFields(input) } : given;
+  const all: Fields = hasInside ? { ...given, ...withCommonFields(input) } : given;
   const { type } = all;
   const named = fieldFor(all, "function") ?? (OUTCOMES.has(type) ? undefined : type);
-  const f = typeof named === "string" ? usualFunction(named) : named;
+  const f = typeof named === "string" ? commonFunction(named) : named;
   const fields = withReplyAsStatus(all, f, line);
   const { value } = fields;
   const asks = typeof f === "string" && ASKING.has(f);

@@ -1,7 +1,7 @@
 import { isTime } from "./entry-clock.ts";
 import { HistoryFormatError } from "./format-error.ts";
 import { unexpected } from "./operation-record.ts";
-import { plainName, type Fields } from "./usual-fields.ts";
+import { plainName, type Fields } from "./common-fields.ts";
 
 /** Matches the time of a day. */
 const CLOCK = /^(\d\d?):(\d\d):(\d\d(?:[.,]\d+)?)$/;

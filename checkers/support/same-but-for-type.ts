@@ -4,7 +4,7 @@ import { isAnswer, isChange, leftBy, registersOf } from "../registers.ts";
 import { msg } from "../../host/text/translatable.ts";
 
 /** Returns the number that a text stands for, or the text of a number; undefined if there is no such value. */
-export function twinOf(value: HistoryValue | undefined): string | number | undefined {
+export function baselineOf(value: HistoryValue | undefined): string | number | undefined {
   if (typeof value === "number") return String(value);
   return typeof value === "string" && String(Number(value)) === value ? Number(value) : undefined;
 }
@@ -30,7 +30,7 @@ export function refuseSimilarKeys(transactions: readonly Operation[]): void {
       const key = isList(step) ? step[1] : undefined;
       if ((typeof key !== "string" && typeof key !== "number") || keys.has(key)) continue;
       keys.add(key);
-      const other = twinOf(key);
+      const other = baselineOf(key);
       if (other === undefined || !keys.has(other)) continue;
       throw new HistoryError(
         entryOfValue(transaction),
@@ -46,7 +46,7 @@ export function refuseSimilarKeys(transactions: readonly Operation[]): void {
  * @throws HistoryError for the read
  */
 export function refuseOtherType(read: Operation, value: Identity, written: Pick<ReadonlySet<Identity>, "has">): void {
-  const other = written.has(value) ? undefined : twinOf(value);
+  const other = written.has(value) ? undefined : baselineOf(value);
   if (other !== undefined && written.has(other)) throw otherType(read, value, other);
 }
 

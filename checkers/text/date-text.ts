@@ -20,7 +20,7 @@ const DATE =
  */
 const LOCAL = /^(?:(\d{4})[-/.](\d\d?)[-/.](\d\d?)|(\d\d?)\.(\d\d?)\.(\d{4})),? +(\d\d?)(?=:)/;
 
-function inUsualForm(text: string): string {
+function inCommonForm(text: string): string {
   const [local, y, m, d, day = d, month = m, year = y, hour] = LOCAL.exec(text) ?? [];
   const two = (part = ""): string => part.padStart(2, "0");
   return local === undefined ? "" : `${year ?? ""}-${two(month)}-${two(day)} ${two(hour)}${text.slice(local.length)}`;
@@ -33,7 +33,7 @@ function inUsualForm(text: string): string {
  * @returns undefined if the text is no such date
  */
 export function dateMoment(text: string): DateMoment | undefined {
-  const parts = DATE.exec(text) ?? DATE.exec(inUsualForm(text));
+  const parts = DATE.exec(text) ?? DATE.exec(inCommonForm(text));
   if (parts === null) return undefined;
   const [year, month, day, hour, minute, second] = parts.slice(1, 7).map(Number) as [
     number,

@@ -36,7 +36,7 @@ export const bugs = defineCommand({
       for (const bug of chosen) printTitle(context.out, bug);
       return ExitCode.AS_EXPECTED;
     }
-    // With `--times`, run one bug at a time, because processor time can only be measured for the whole process.
+    // With `--times`, run one bug at a time, because CPU time can only be measured for the whole process.
     const lanes = Math.min(numberOfWorkers(workers), times === true ? 1 : chosen.length);
     if (id === undefined) printWrapped(context.err, context.err.say("bugs-take-minutes"));
     return hunt(chosen, excluded, Math.max(1, lanes), times === true, context);

@@ -176,8 +176,8 @@ function printCurve(out: Terminal, cause: Cause, faults: readonly FaultReport[])
 
 /** Names the fault right before or after a moment. */
 function faultAt(out: Terminal, { at }: Moment, faults: readonly FaultReport[]): string {
-  const near = faults.find(({ strike }) => strike !== undefined && Math.abs(strike.from - at) === 1);
-  if (near?.strike === undefined) return "";
+  const near = faults.find(({ injection }) => injection !== undefined && Math.abs(injection.from - at) === 1);
+  if (near?.injection === undefined) return "";
   const name = faultName(near.planned.fault.kind, out.language);
-  return `  ${out.say(near.strike.from > at ? "cause-before-fault" : "cause-after-fault", { name })}`;
+  return `  ${out.say(near.injection.from > at ? "cause-before-fault" : "cause-after-fault", { name })}`;
 }

@@ -16,7 +16,7 @@ import { judgementJson } from "../check/judgement-json.ts";
 import { JudgementPrinter, wholeName } from "../check/print-judgement.ts";
 import { labelled, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
-import { COLUMNS } from "../../checkers/formats/usual-fields.ts";
+import { COLUMNS } from "../../checkers/formats/common-fields.ts";
 import { parseColumns } from "../../loading/trace-options.ts";
 import { checkProgram } from "../../files/worker-program.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";

@@ -214,9 +214,9 @@ async function replay(
   const drain = new NodeDrain();
   const failures: CrashFailure[] = [];
   if (fault !== undefined) {
-    const struck = parseFault(fault);
+    const injected = parseFault(fault);
     const explorer = new ErrorExplorer(known(workload), { drain, model, seed, every: 1, bound: 30, ...plant });
-    failures.push(...(await explorer.strike(struck)).failures);
+    failures.push(...(await explorer.inject(injected)).failures);
   } else if (rot !== undefined) {
     const explorer = new RotExplorer(known(workload), { drain, seed, moments: 1, bits: 1, ...plant });
     const report = await explorer.tryOne(wholeNumber("point", point ?? "", 1), parseDamage(rot));

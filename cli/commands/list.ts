@@ -185,7 +185,7 @@ function containing(all: Listed, part: string): Listed {
  * Prints a screen and a half: the suites, the scenarios that suit most designs, and the modes that one would choose.
  */
 function printOverview(out: Terminal, all: Listed): void {
-  // Users reach the scenarios that need a survey through `hunt`, and seldom name one.
+  // Users reach the scenarios that need a profile through `hunt`, and seldom name one.
   const everyChange = modesOf(suites.get("ci") as Suite, scenarios).filter(
     ({ scenario }) => !fittedScenarios.includes(scenario) && !HAZARD_HUNTS.includes(scenario),
   );

@@ -10,7 +10,7 @@ import { SEED_OPTIONS } from "../../terminal/syntax.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
 import { defineCommand } from "../shell/command.ts";
 import { replayPlan, type View } from "../replay/replay-plan.ts";
-import { chooseTwin } from "../replay/twin/choose-twin.ts";
+import { chooseBaseline } from "../replay/baseline/choose-baseline.ts";
 import { chooseVariant, noteOtherBuild } from "../replay/other-build.ts";
 import { subjectOf } from "../replay/subject.ts";
 import { wholeNumber } from "../../terminal/arguments.ts";
@@ -77,7 +77,7 @@ export const replay = defineCommand({
       syscalls: syscalls ? chooseScope(parsed.values) : undefined,
       isDebugged: isDebugged(),
       breakAt: row === undefined ? undefined : chooseBreak(row, subject.plan, context.err),
-      against: against === undefined ? undefined : await chooseTwin(against, subject.plan.topology),
+      against: against === undefined ? undefined : await chooseBaseline(against, subject.plan.topology),
     };
     if (parsed.values.plan === true) {
       context.out.write(`${JSON.stringify(subject.plan, undefined, 2)}\n`);

@@ -30,7 +30,7 @@ import { text, UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { SEED_OPTIONS } from "../../terminal/syntax.ts";
 import { defineCommand, type CommandContext } from "../shell/command.ts";
 import { replayPlan, type Subject } from "../replay/replay-plan.ts";
-import { chooseTwin } from "../replay/twin/choose-twin.ts";
+import { chooseBaseline } from "../replay/baseline/choose-baseline.ts";
 import { subjectOf, violationOf } from "../replay/subject.ts";
 import { withWatchedRunner } from "../workers/watched-runner.ts";
 import { printHeading } from "../shell/rows.ts";
@@ -65,7 +65,7 @@ export const shrink = defineCommand({
     const { finding, out: path, tries, time, against: other } = parsed.values;
     const [word] = parsed.words;
     const subject = await subjectOf("shrink", word, parsed.values, context);
-    const against = other === undefined ? undefined : await chooseTwin(other, subject.plan.topology);
+    const against = other === undefined ? undefined : await chooseBaseline(other, subject.plan.topology);
     const budget = tries === undefined ? DEFAULT_TRIES : wholeNumber("tries", tries, 1, MAX_TRIES);
     const seconds = time === undefined ? undefined : parseSeconds("time", time);
     const { out } = context;

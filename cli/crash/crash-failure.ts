@@ -53,9 +53,9 @@ export function printFailure(out: Terminal, failure: CrashFailure): void {
   writeIndented(out, problemText(out, problem), 4);
 }
 
-/** Describes what struck the disk or the process, in the order in which it happened. */
+/** Describes what hit the disk or the process, in the order in which it happened. */
 export function circumstances(out: Terminal, { crashes, fault, damage }: CrashFailure): string[] {
-  const injected = fault === undefined ? [] : [out.say("crash-struck", { ...fault })];
+  const injected = fault === undefined ? [] : [out.say("crash-injected", { ...fault })];
   const crashed = crashes.map((crash, index) => {
     if (damage === undefined) return describeCrash(out, crash, index);
     const { path, position, how } = damage;

@@ -52,7 +52,7 @@ export interface CrashJobResult {
   readonly failures: readonly CrashFailure[];
   /** The run that reveals a bug planted in a design. */
   readonly shown?: DesignCatch | undefined;
-  /** For a hunt: the processor time of the process until it ended, in seconds. */
+  /** For a hunt: the CPU time of the process until it ended, in seconds. */
   readonly seconds?: number;
 }
 

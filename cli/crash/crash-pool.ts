@@ -6,7 +6,7 @@ import { WatchedThread } from "../workers/watched-thread.ts";
 export interface CrashPoolOptions {
   readonly workers: number;
   readonly program: URL;
-  /** Milliseconds of processor time without a report after which a worker is ended. Default: one minute. */
+  /** Milliseconds of CPU time without a report after which a worker is ended. Default: one minute. */
   readonly timeout?: number;
   /** Stops the pool when the user interrupts the command. */
   readonly interrupted?: AbortSignal;

@@ -97,8 +97,8 @@ export class CrashTally extends ProgressLine {
     sums.right += result.right;
     sums.runs += result.runs;
     for (const [fault, counts] of result.byFault) {
-      const sum = this.byFault.get(fault) ?? { struck: 0, kept: 0, noticed: 0, excused: 0 };
-      sum.struck += counts.struck;
+      const sum = this.byFault.get(fault) ?? { injected: 0, kept: 0, noticed: 0, excused: 0 };
+      sum.injected += counts.injected;
       sum.kept += counts.kept;
       sum.noticed += counts.noticed;
       sum.excused += counts.excused;
@@ -169,15 +169,15 @@ export class CrashTally extends ProgressLine {
     for (const [name, { claim }] of CALL_FAULTS) {
       const counts = byFault.get(name);
       if (counts !== undefined && (claim === "reported" || claim === "harmless"))
-        lines.push(`${name} ${formatCount(counts.struck)}`);
+        lines.push(`${name} ${formatCount(counts.injected)}`);
     }
     if (lines.length > 0) writeIndented(out, lines.join(", "), INDENT);
     for (const [name, { claim }] of CALL_FAULTS) {
       const counts = byFault.get(name);
       if (counts === undefined || claim === "reported" || claim === "harmless") continue;
-      const [struck, kept] = [formatCount(counts.struck), formatCount(counts.kept)];
+      const [injected, kept] = [formatCount(counts.injected), formatCount(counts.kept)];
       const [noticed, excused] = [formatCount(counts.noticed), formatCount(counts.excused)];
-      const text = out.say("crash-fault-outcomes", { fault: name, struck, kept, noticed, excused });
+      const text = out.say("crash-fault-outcomes", { fault: name, injected, kept, noticed, excused });
       writeIndented(out, text, INDENT);
     }
   }

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
-import { SURVEY_SCENARIO } from "../../scenarios/survey/survey-plan.ts";
-import { surveyScenarioOf } from "../../scenarios/survey/survey-scenario.ts";
+import { PROFILE_SCENARIO } from "../../scenarios/profile/profile-plan.ts";
+import { profileScenarioOf } from "../../scenarios/profile/profile-scenario.ts";
 import { scenarios, scenariosOfDesigns } from "../../scenarios/catalogue.ts";
 import { CHECKLIST_KINDS } from "../../scenarios/checklist/checklist.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
@@ -9,7 +9,7 @@ import { someScenarios } from "../../terminal/arguments.ts";
 import { seedReplay } from "../../explain/replay-command.ts";
 import { build } from "../../files/build.ts";
 import { checkDeterminism } from "../run/check-determinism.ts";
-import { fitWatched } from "../workers/watched-survey.ts";
+import { fitWatched } from "../workers/watched-profile.ts";
 import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 import { findTopology, isSameTopology } from "../../loading/find-topology.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
@@ -81,8 +81,8 @@ export async function chooseAll(
     throw new UsageError(text("error-trace-option", { option, word: plain }));
   }
   for (const topology of given) await loadTopology(topology);
-  if (word === SURVEY_SCENARIO && command === "replay" && given[0] !== undefined)
-    return [chooseTopology(surveyScenarioOf(findTopology(given[0])), word, given[0])];
+  if (word === PROFILE_SCENARIO && command === "replay" && given[0] !== undefined)
+    return [chooseTopology(profileScenarioOf(findTopology(given[0])), word, given[0])];
   await refuseMistakenWord(command, plain);
   const scenario = await loadScenario(word);
   if (isScenarioModule(word)) await checkDeterminism(word, scenario);

@@ -66,8 +66,8 @@ export function chooseVariant(subject: Subject, variants: number, { err, interru
       const varied = variantSubject(subject, variant);
       const result = await run(varied.plan);
       // A fault may wait for a step that this program never takes. Such a run has not tested the bug.
-      const hasStruck = (result?.idleFaults ?? []).every((place) => idleFaults.includes(place));
-      if (result?.verdict === "holds" && hasStruck) passedVariants++;
+      const wasInjected = (result?.idleFaults ?? []).every((place) => idleFaults.includes(place));
+      if (result?.verdict === "holds" && wasInjected) passedVariants++;
       if (result?.verdict !== "violated" || !hasFindingOf(result, shows)) continue;
       progress.clear();
       printNote(err, err.say("replay-variant-fails", { variant }));

@@ -8,9 +8,9 @@ import type { Terminal } from "../../terminal/terminal.ts";
 /**
  * Prints how a design coped with a measuring load. Prints nothing for a run without one.
  *
- * @param struck whether the run had faults: then it also prints when writes worked again, and what was lost
+ * @param injected whether the run had faults: then it also prints when writes worked again, and what was lost
  */
-export function printLoad(out: Terminal, metrics: RunMetrics, struck = false): void {
+export function printLoad(out: Terminal, metrics: RunMetrics, injected = false): void {
   const of = (name: string): Distribution | undefined => {
     const found = metrics.find((metric) => metric.name === name);
     return found === undefined ? undefined : Distribution.of(found.values);
@@ -32,7 +32,7 @@ export function printLoad(out: Terminal, metrics: RunMetrics, struck = false): v
       `  ${out.say("replay-load-latency", { metric, median: formatFigure(median, "ns"), slow: formatFigure(slow, "ns") })}\n`,
     );
   }
-  if (!struck) return;
+  if (!injected) return;
   const back = of("write-return-time")?.quantile(1);
   const title = out.say("metric-write-return-time");
   out.write(

@@ -1,11 +1,11 @@
 import { readFileSync } from "node:fs";
 import * as v from "valibot";
 import type { SuiteReport, SuiteReportEntry } from "../../report/suite-report.ts";
-import { sourceOf } from "../replay/twin/source.ts";
+import { sourceOf } from "../replay/baseline/source.ts";
 import { replayOf } from "./wording.ts";
 
 /** By topology, so that a report with many unexpected seeds asks Git only once. */
-const twins = new Map<string, string | undefined>();
+const baselines = new Map<string, string | undefined>();
 
 /**
  * Returns the command that compares an unexpected seed with the code before the change; undefined if no repository has
@@ -14,9 +14,9 @@ const twins = new Map<string, string | undefined>();
 export function againstCommand(report: SuiteReport, entry: SuiteReportEntry, seed: number): string | undefined {
   const { topology, unexpected } = entry;
   if (!unexpected.some((run) => run.seed === seed)) return undefined;
-  if (!twins.has(topology)) twins.set(topology, earlierVersion(topology));
-  const twin = twins.get(topology);
-  return twin === undefined ? undefined : `${replayOf(report, entry, seed)} --against ${twin}`;
+  if (!baselines.has(topology)) baselines.set(topology, earlierVersion(topology));
+  const baseline = baselines.get(topology);
+  return baseline === undefined ? undefined : `${replayOf(report, entry, seed)} --against ${baseline}`;
 }
 
 /** Returns the base commit in CI, else the last commit if there are edits, else the one before it. */

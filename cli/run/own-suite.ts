@@ -5,7 +5,7 @@ import type { Scenario } from "../../runs/scenario.ts";
 import type { Shard, Suite } from "../../runs/suite.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { whyUntried, type UntriedReason } from "../../hunt/schedule.ts";
-import { fitWatched, surveyWatched } from "../workers/watched-survey.ts";
+import { fitWatched, profileWatched } from "../workers/watched-profile.ts";
 import { chooseAll, type Choice } from "../inputs/choose.ts";
 import { findTopology } from "../../loading/find-topology.ts";
 import { scenarioReference } from "../../loading/load-scenario.ts";
@@ -29,7 +29,7 @@ export function requestMode({ scenario, word, topology, expectation, ledger }: C
   return { scenario, topology, expectation, seeds, asked, ledger, reference: scenarioReference(word) };
 }
 
-/** Like {@link requestMode}. By default, a scenario that counts through a list gets one pass, whose length takes a survey. */
+/** Like {@link requestMode}. By default, a scenario that counts through a list gets one pass, whose length takes a profile. */
 export async function requestWholePass(choice: Choice, asked?: number): Promise<RequestedMode> {
   if (asked !== undefined || choice.scenario.pass === undefined) return requestMode(choice, asked);
   return requestMode({ ...choice, scenario: await fitWatched(choice.scenario, choice.topology) });
@@ -130,16 +130,16 @@ export async function generalEntries(
   throw new UsageError(text("error-no-general", { suite: suite.name, topology }), text("error-try-suite-ci"));
 }
 
-/** The survey that shows it takes seconds, so the answer for a model is kept. A real program's survey has its own cache. */
+/** The profile that shows it takes seconds, so the answer for a model is kept. A real program's profile has its own cache. */
 async function findWhetherOpensEngine(topology: string): Promise<boolean> {
   const isModel = realProgramOf(findTopology(topology)) === undefined;
   const cached = isModel ? findCacheEntry<boolean>("opens-engine", [topology, sourcesOf([], [topology])]) : undefined;
   const known = cached?.read();
   if (known !== undefined) return known;
-  const survey = await surveyWatched(topology);
-  if ("unfinished" in survey) return true;
-  cached?.write(survey.opensEngine);
-  return survey.opensEngine;
+  const profile = await profileWatched(topology);
+  if ("unfinished" in profile) return true;
+  cached?.write(profile.opensEngine);
+  return profile.opensEngine;
 }
 
 function isGeneral({ name }: Scenario): boolean {

@@ -12,7 +12,7 @@ import { isForeseen } from "../../runs/scenario.ts";
 import { topologyOf } from "../../scenarios/definition/run-plan.ts";
 import { subjectOfEntry } from "../replay/entry-subject.ts";
 import type { SuiteRequest } from "./suite-request.ts";
-import { surveyFailedModes } from "./sweep-modes.ts";
+import { profileFailedModes } from "./sweep-modes.ts";
 
 /** A new case, and the entry in which its run has failed. */
 export interface SavedFailure {
@@ -76,7 +76,7 @@ class EntryCases {
  * @throws OutputError
  */
 export async function saveFailures(report: SuiteReport, request: SuiteRequest, options: SaveOptions): Promise<void> {
-  const modes = await surveyFailedModes(report, request.modes);
+  const modes = await profileFailedModes(report, request.modes);
   const failed = report.entries.filter(({ unexpected }) => unexpected.some(({ verdict }) => verdict === "violated"));
   const failingCases = request.cases.filter(({ source }) =>
     failed.some((entry) => entry.case === source && !entry.retest),

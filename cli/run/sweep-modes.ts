@@ -4,12 +4,12 @@ import { SWEEP } from "../../scenarios/procedures/sweep.ts";
 import { loadScenario } from "../../loading/load-scenario.ts";
 import { isOwnDesign } from "../../topologies/definition/family.ts";
 import { loadTopology } from "../../loading/load-topology.ts";
-import { fitWatched } from "../workers/watched-survey.ts";
+import { fitWatched } from "../workers/watched-profile.ts";
 import { requestWholePass } from "./own-suite.ts";
 import type { RequestedMode } from "./suite-request.ts";
 
 /**
- * Returns the modes of a suite's sweep. If the suite gives their number of seeds, the surveys are left to the worker
+ * Returns the modes of a suite's sweep. If the suite gives their number of seeds, the profiles are left to the worker
  * threads.
  *
  * @param chosen the topologies to run on; none for all of the suite
@@ -28,17 +28,17 @@ export async function sweepModes({ sweep, entries }: Suite, chosen: readonly str
   return modes;
 }
 
-/** Returns the modes that had unexpected runs, after the surveys that this thread needs to draw their plans. */
-export async function surveyFailedModes(
+/** Returns the modes that had unexpected runs, after the profiles that this thread needs to draw their plans. */
+export async function profileFailedModes(
   { entries }: SuiteReport,
   modes: readonly RequestedMode[],
 ): Promise<RequestedMode[]> {
   const failed = entries.filter((entry) => entry.case === null && entry.unexpected.length > 0);
-  const surveyed: RequestedMode[] = [];
+  const profiled: RequestedMode[] = [];
   for (const mode of modes) {
     const { scenario, topology } = mode;
     if (!failed.some((entry) => entry.scenario === scenario.name && entry.topology === topology)) continue;
-    surveyed.push({ ...mode, scenario: await fitWatched(scenario, topology) });
+    profiled.push({ ...mode, scenario: await fitWatched(scenario, topology) });
   }
-  return surveyed;
+  return profiled;
 }

@@ -21,7 +21,7 @@ export function tuneForModels(): void {
 
 /** Adapts V8 to many runs of models. Call this before their threads start. */
 export function tuneForSuites(): void {
-  // V8 would discard the code of rare faults, and the shapes of their objects, before they strike again.
+  // V8 would discard the code of rare faults, and the shapes of their objects, before they hit again.
   setV8Options("--no-flush-bytecode --retain-maps-for-n-gc=100");
   // Whatever V8 creates in the old generation keeps its whole run alive, which the collector must then copy.
   setV8Options("--no-allocation-site-pretenuring");

@@ -7,7 +7,7 @@ export const YEARLY_LOSS = "loss-a-year";
 export type ExplainedFigure = FigureId | typeof YEARLY_LOSS;
 
 /** The measured figures by the names that people know them under. */
-const USUAL_FIGURES: ReadonlyMap<string, ExplainedFigure> = new Map([
+const DEFAULT_FIGURES: ReadonlyMap<string, ExplainedFigure> = new Map([
   ["rto", "writes-back"],
   ["rpo", "lost-time"],
   ["throughput", "highest-rate"],
@@ -23,7 +23,7 @@ const USUAL_FIGURES: ReadonlyMap<string, ExplainedFigure> = new Map([
 
 /** All names of measured figures, including their ids. */
 export const FIGURE_NAMES: ReadonlyMap<string, ExplainedFigure> = new Map([
-  ...USUAL_FIGURES,
+  ...DEFAULT_FIGURES,
   ...FIGURE_IDS.map((id) => [id, id] as const),
 ]);
 
@@ -35,4 +35,4 @@ export const SCENARIO_METRICS: ReadonlyMap<string, MetricName> = new Map(
 );
 
 /** The names that help and completion offer. */
-export const METRIC_NAMES: readonly string[] = [...new Set([...USUAL_FIGURES.keys(), ...SCENARIO_METRICS.keys()])];
+export const METRIC_NAMES: readonly string[] = [...new Set([...DEFAULT_FIGURES.keys(), ...SCENARIO_METRICS.keys()])];

@@ -9,7 +9,7 @@ export type WatchedRunner = (
   maxEvents?: number,
   more?: Pick<
     SeedJob,
-    "surveys" | "triesOnce" | "isRepetition" | "followUps" | "ledger" | "measuresCoverage" | "answersOnly"
+    "profiles" | "triesOnce" | "isRepetition" | "followUps" | "ledger" | "measuresCoverage" | "answersOnly"
   >,
 ) => Promise<SeedResult | undefined>;
 

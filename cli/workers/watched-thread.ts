@@ -1,5 +1,5 @@
 import { Worker } from "node:worker_threads";
-import { readUsage, type ProcessorUsage } from "../../host/nodejs/processor-time.ts";
+import { readUsage, type CpuUsage } from "../../host/nodejs/processor-time.ts";
 import { readTimeoutFactor, Watchdog, type Hang } from "../../host/nodejs/watchdog.ts";
 
 /**
@@ -12,7 +12,7 @@ export type ThreadOutcome<Result> =
   | { readonly kind: "result"; readonly result: Result }
   | { readonly kind: "hung"; readonly hang: Hang }
   | { readonly kind: "stopped" }
-  | { readonly kind: "broken"; readonly reason: string; readonly isOutOfProcessorTime?: true };
+  | { readonly kind: "broken"; readonly reason: string; readonly isOutOfCpuTime?: true };
 
 interface ResultMessage<Result> {
   readonly type: "result";
@@ -27,7 +27,7 @@ interface ErrorMessage {
 /** Sent when the program has loaded. A thread that exits before this message could not start. */
 interface ReadyMessage {
   readonly type: "ready";
-  /** The thread's name in the operating system, by which the watchdog reads its processor time. */
+  /** The thread's name in the operating system, by which the watchdog reads its CPU time. */
   readonly thread: string | undefined;
 }
 
@@ -36,7 +36,7 @@ export type FromThread<Result, Note> = ReadyMessage | ResultMessage<Result> | Er
 
 export interface WatchedThreadOptions<Note> {
   readonly program: URL;
-  /** Milliseconds of processor time without progress after which the thread is considered hung. */
+  /** Milliseconds of CPU time without progress after which the thread is considered hung. */
   readonly timeout: number;
   /** The thread's `workerData`. */
   readonly shared?: SharedArrayBuffer;
@@ -88,7 +88,7 @@ export class WatchedThread<Job, Result, Note extends { readonly type: string }> 
   /**
    * Runs a job. The thread is considered hung if it reaches a limit of its {@link Watchdog} without progress.
    *
-   * @param maxSeconds the processor time for the whole job, with or without progress
+   * @param maxSeconds the CPU time for the whole job, with or without progress
    */
   run(job: Job, maxSeconds = Infinity): Promise<ThreadOutcome<Result>> {
     return this.request(job, maxSeconds) as Promise<ThreadOutcome<Result>>;
@@ -98,14 +98,14 @@ export class WatchedThread<Job, Result, Note extends { readonly type: string }> 
   protected async request(job: unknown, maxSeconds = Infinity): Promise<ThreadOutcome<unknown>> {
     if (this.ended !== undefined) return this.ended;
     const { timeout, heartbeat = () => this.messages } = this.options;
-    const read = (): ProcessorUsage => readUsage(this.thread);
+    const read = (): CpuUsage => readUsage(this.thread);
     const watchdog = new Watchdog(timeout * readTimeoutFactor(), read);
     const budget = maxSeconds === Infinity ? undefined : new Watchdog(1_000 * maxSeconds, read);
     let seen: number | undefined;
     const watch = setInterval(() => {
       if (budget?.check()?.spent === "computing") {
         const reason = `the job has used its ${maxSeconds} s of processor time`;
-        this.finish({ kind: "broken", reason, isOutOfProcessorTime: true });
+        this.finish({ kind: "broken", reason, isOutOfCpuTime: true });
       }
       const sign = heartbeat();
       if (sign === undefined || sign !== seen) {

@@ -27,12 +27,12 @@ export interface SeedJob {
   readonly measuresCoverage?: boolean;
   /** Stop after this many events: a measurement's budget, or the place where an earlier run hung. */
   readonly maxEvents?: number;
-  /** End the thread when it has spent this much processor time on the job. */
-  readonly maxProcessorSeconds?: number;
+  /** End the thread when it has spent this much CPU time on the job. */
+  readonly maxCpuSeconds?: number;
   /** The recorded trace of the scenario, for a thread that started before the trace was read. */
   readonly trace?: OperationTrace;
-  /** Survey the design. The plan runs only if the survey's first run could not be judged, to find out why. */
-  readonly surveys?: SurveyRequest;
+  /** Profile the design. The plan runs only if the profile's first run could not be judged, to find out why. */
+  readonly profiles?: SurveyRequest;
   /** If the job hangs, do not repeat it to find out where. */
   readonly triesOnce?: boolean;
   /** See `RunPlanOptions`. */
@@ -54,7 +54,7 @@ export interface SeedResult extends SearchedRun {
   /** The seconds that the thread spent on it. */
   readonly seconds: number;
   /** Whether the job was ended at its `maxProcessorSeconds`. */
-  readonly isOutOfProcessorTime?: boolean;
+  readonly isOutOfCpuTime?: boolean;
   /** Where two further runs diverged, if the job asked to compare them. */
   readonly divergence?: string;
 }

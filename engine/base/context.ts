@@ -85,12 +85,12 @@ export function reasonOf(error: unknown): string {
 }
 
 /**
- * The least processor time charged at once, in nanoseconds. Awaiting every operation would cost more than the
+ * The least CPU time charged at once, in nanoseconds. Awaiting every operation would cost more than the
  * operation.
  */
 const MIN_CHARGE = 50_000;
 
-/** Adds up the processor time of the engine's work and charges it to the host. */
+/** Adds up the CPU time of the engine's work and charges it to the host. */
 export class CpuMeter {
   private readonly host: LocalHost;
   private owed = 0;

@@ -58,7 +58,7 @@ export async function writeFully(
 const FIRST_BUFFER_BYTES = 1 << 16;
 
 /**
- * Reads at most `limit` bytes of a file. The buffer grows as needed, because a limit may be far above the usual size.
+ * Reads at most `limit` bytes of a file. The buffer grows as needed, because a limit may be far above the default size.
  */
 export async function readSmallFile(fs: FileSystem, path: string, limit: number): Promise<Uint8Array> {
   const handle = await fs.open(path, OpenFlag.READ);

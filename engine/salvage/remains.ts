@@ -39,7 +39,7 @@ export class Remains {
   }
 
   /** Reads all files once, and notes what is lost. */
-  async survey(names: readonly string[]): Promise<void> {
+  async inspect(names: readonly string[]): Promise<void> {
     const { context, lost } = this;
     const { state, file } = await this.readManifest(names);
     const isWhole = lost.length === 0;

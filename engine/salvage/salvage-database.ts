@@ -50,7 +50,7 @@ export async function salvageDatabase(
     source.cpu.charge(bytes * BYTE_COST);
     return source.cpu.pay();
   });
-  await remains.survey(names);
+  await remains.inspect(names);
 
   const { fs, directory } = target;
   const unfinished = await makeUnfinished(target);

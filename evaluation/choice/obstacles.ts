@@ -29,7 +29,7 @@ import type { Need, StorageJudgement } from "./judgements.ts";
 import { harmOfFailures } from "./several-failures.ts";
 import { hasSiteLimit } from "./sites/judge-sites.ts";
 import { estimateLatencies, slowestOf } from "./sites/latency.ts";
-import { aftermathOfLeader, listAftermaths, type Aftermath } from "./sites/losses.ts";
+import { impactOfLeader, listImpacts, type Impact } from "./sites/losses.ts";
 
 const NEED_OF = {
   "one-copy": "lost",
@@ -90,7 +90,7 @@ export function obstaclesOf(
     ),
     repair: !isReplaced && outlastsRto,
     person: isReplaced && step === "manual" && outlastsRto && repair.person > needs.writesBackWithin,
-    "machine-majority": outlastsRto && aftermathOfLeader(topology, system).hindrance === "no-majority",
+    "machine-majority": outlastsRto && impactOfLeader(topology, system).blocker === "no-majority",
     "zone-majority": ofPlaces["zone-majority"],
     "site-outage": ofPlaces["site-outage"],
     "no-copy-left": harm === "no-copy-left",
@@ -121,12 +121,12 @@ export function obstaclesOf(
 function findObstaclesOfPlaces(topology: Topology, system: System, replicates: boolean) {
   const { sites, needs, repair, load } = system;
   const { lost, lostTime, writesBackWithin } = siteLossNeedsOf(system);
-  const losses = listAftermaths(topology, system);
+  const losses = listImpacts(topology, system);
   const inOneZone = replicates && losses.some(({ loses }) => loses !== "nothing");
-  const outlastsRto = ({ recovery }: Aftermath): boolean =>
+  const outlastsRto = ({ recovery }: Impact): boolean =>
     repair.zone > writesBackWithin &&
     (recovery === "repair" || (recovery === "person" && repair.person > writesBackWithin));
-  const lacksMajority = losses.some((each) => each.hindrance === "no-majority" && outlastsRto(each));
+  const lacksMajority = losses.some((each) => each.blocker === "no-majority" && outlastsRto(each));
   const medianOf = (operation: "write" | "read", reader: Reader): number =>
     slowestOf(estimateLatencies(topology, system, reader), operation).p50;
   const isFarWrite = sites !== undefined || (losses.length > 0 && replicates && !inOneZone);
@@ -154,7 +154,7 @@ export function countBusyMachines(system: System): number {
   return (HEADROOM * system.load.rate * requestCostOf(system)) / SECOND / system.machines.cores;
 }
 
-/** Whether the requests alone take more processor time than the primary or its replicas have, with either routing. */
+/** Whether the requests alone take more CPU time than the primary or its replicas have, with either routing. */
 function exceedsProcessors(design: Topology, system: System): boolean {
   if (isSharded(design) || readsAtAnyNode(design)) return false;
   const { load } = system;

@@ -9,7 +9,7 @@ import { isGroup, readLosses, readRoles, readSites } from "../sites/read-sites.t
 import { formOneGroup } from "../sites/sites.ts";
 import { withSites } from "../sites/with-sites.ts";
 import { CONSISTENCIES, consistencyOf, DEFAULT_SYSTEM, type Site, type SiteLoss, type System } from "../system.ts";
-import { usualTimeoutOf } from "../timeouts.ts";
+import { defaultTimeoutOf } from "../timeouts.ts";
 import { NEEDS, type Need } from "./judgements.ts";
 import {
   fieldAt,
@@ -63,7 +63,7 @@ export interface ReadSystem {
 }
 
 /** Up to this number of machines, the default is one copy on each machine. */
-const MAX_USUAL_COPIES = 5;
+const MAX_DEFAULT_COPIES = 5;
 /** Machines with a longer round trip are not in one rack. */
 const ZONES_APART = MILLISECOND / 2;
 
@@ -156,13 +156,13 @@ export function readSystem(content: unknown): ReadSystem {
   function likely(field: Field): number {
     const standard = valueOfField(DEFAULT_SYSTEM, field);
     const count = given.get("machines.count") ?? DEFAULT_SYSTEM.machines.count;
-    if (field.path === "machines.copies") return count <= MAX_USUAL_COPIES ? count : standard;
+    if (field.path === "machines.copies") return count <= MAX_DEFAULT_COPIES ? count : standard;
     if (field.path === "machines.shards") return count;
     if (field.path === "machines.zones") {
       return (given.get("roundTrip.node-node") ?? 0) >= ZONES_APART ? Math.min(3, count) : standard;
     }
     // The fields before this one are known by now.
-    if (field.path === "timeouts.detection") return usualTimeoutOf(system);
+    if (field.path === "timeouts.detection") return defaultTimeoutOf(system);
     if (field.path === "roundTrip.within-zone") return Math.min(standard, given.get("roundTrip.node-node") ?? standard);
     if (field.path === "needs.consistency" && given.get("needs.readAge") === 0)
       return CONSISTENCIES.indexOf("linearizable");

@@ -3,7 +3,7 @@
 import type { Duration } from "../../host/time.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { seedsOf, type MeasuredSeed, type Measurements } from "../saved/measurements.ts";
-import { isStruckBy, listSiteLosses, lossKeyOf, type SiteLoss } from "../site-loss.ts";
+import { isAffectedBy, listSiteLosses, lossKeyOf, type SiteLoss } from "../site-loss.ts";
 import { sitesOf } from "../sites/sites.ts";
 import { carriedShareOf } from "./definitions.ts";
 import type { Figure } from "./figures.ts";
@@ -54,9 +54,9 @@ export function measuredSiteLosses(topology: Topology, measurements: Measurement
   const { system } = measurements;
   const runs = seedsOf(measurements, { design: topology.id, experiment: "siteLoss" });
   const losses = listSiteLosses(system);
-  if (runs.length === 0 && losses.some((loss) => isStruckBy(loss, topology, system))) return undefined;
+  if (runs.length === 0 && losses.some((loss) => isAffectedBy(loss, topology, system))) return undefined;
   return losses.map((loss) =>
-    isStruckBy(loss, topology, system)
+    isAffectedBy(loss, topology, system)
       ? summarizeLoss(loss, runs, topology, measurements)
       : describeHarmlessLoss(loss, topology, measurements),
   );

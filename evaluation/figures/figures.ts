@@ -57,7 +57,7 @@ export interface Figure {
   readonly assumes: "repair" | "person" | undefined;
   /**
    * The input that causes the figure, to be shown beside it: a timeout, the replicas' lag, a promised bound, a repair,
-   * or a person's reaction.
+   * or an operator's reaction.
    */
   readonly setting: Setting | undefined;
   /** The builds that measured it, each with the day of its last seed. */

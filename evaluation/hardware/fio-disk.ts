@@ -13,7 +13,7 @@ const MAX_BYTES = 64 * 1_024;
 const MIN_LATENCY = 5 * MICROSECOND;
 
 /** Fio's default block size, and about what the engine reads and syncs at once. */
-const USUAL_BYTES = 4_096;
+const DEFAULT_BYTES = 4_096;
 
 /** The engines that wait for each operation, whatever `iodepth` says. */
 const BLOCKING_ENGINE = /^(?:p?v?sync2?|mmap)$/;
@@ -38,7 +38,7 @@ export function diskOfFio(output: string): FioDisk {
 
 /** Of equally suitable jobs, returns the slowest, so that the order of jobs decides nothing. */
 function best(results: readonly FioDisk["sync"][]): FioDisk["sync"] {
-  const distance = ({ bytes }: Measured): number => Math.round(Math.abs(bytes - USUAL_BYTES) / USUAL_BYTES);
+  const distance = ({ bytes }: Measured): number => Math.round(Math.abs(bytes - DEFAULT_BYTES) / DEFAULT_BYTES);
   const [first] = results
     .filter((result) => result !== undefined && "latency" in result)
     .sort(
@@ -54,7 +54,7 @@ function best(results: readonly FioDisk["sync"][]): FioDisk["sync"] {
 function durableWrite(job: FioJob): FioDisk["sync"] {
   const { write, sync, options } = job;
   if (!write.count && write.latency === undefined && sync.latency === undefined) return undefined;
-  const blockSize = write.blockSize ?? USUAL_BYTES;
+  const blockSize = write.blockSize ?? DEFAULT_BYTES;
   const interval = Number(options.get("fdatasync")) || Number(options.get("fsync"));
   // sync_file_range is reported like fsync, but flushes neither metadata nor the drive's cache.
   const flushed = sync.latency !== undefined && (interval > 0 || !options.has("sync_file_range"));
@@ -77,7 +77,7 @@ function blockRead(job: FioJob): FioDisk["read"] {
   if (!read.count && read.latency === undefined) return undefined;
   // Fio reads sequentially by default. Old versions print no options at all.
   const pattern = options.get("rw") ?? options.get("readwrite") ?? (options.size > 0 ? "read" : "randread");
-  const result = judged(job, read.latency, read.blockSize ?? USUAL_BYTES);
+  const result = judged(job, read.latency, read.blockSize ?? DEFAULT_BYTES);
   if (pattern.startsWith("rand") || !("latency" in result)) return result;
   const sequential = problem("fio-sequential", job);
   const direct = isOn(options.get("direct")) || options.get("buffered") === "0";

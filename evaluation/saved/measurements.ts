@@ -69,7 +69,7 @@ export interface ExhaustedRun extends Series {
   readonly limit: Limit;
   /** The events, or the seconds, that the budget allowed. */
   readonly amount: number;
-  /** The factor by which the user had multiplied the usual budget. */
+  /** The factor by which the user had multiplied the default budget. */
   readonly factor: number;
 }
 

@@ -45,7 +45,7 @@ export interface Estimate {
   /** Whether the leader is among the lost members. */
   readonly losesLeader: boolean;
   readonly remaining: readonly Member[];
-  /** Undefined if no copy remains. Without a quorum, this is the service after a person has regrouped the rest. */
+  /** Undefined if no copy remains. Without a quorum, this is the service after an operator has regrouped the rest. */
   readonly service: Service | undefined;
 }
 
@@ -119,7 +119,7 @@ function estimateService(system: System, arrangement: Arrangement, leader: strin
   const exchange = trip ?? 0;
   // A primary streams only what it has synced, whereas the leader of a majority syncs while its followers do.
   const syncs = trip === undefined || writeQuorum === "majority" ? 1 : 2;
-  // Messages cost processor time too, but that delays no request while a core is free.
+  // Messages cost CPU time too, but that delays no request while a core is free.
   const handling = costs.request + costs.engine;
   const readsInRound = (load.reads * load.rate * exchange) / SECOND;
   const confirming =

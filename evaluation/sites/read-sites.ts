@@ -15,7 +15,7 @@ const MAX_LOSSES = 36;
 const ROUNDING = 0.021;
 
 /** The round trips that apply where the sites state none. */
-interface UsualTrips {
+interface DefaultTrips {
   readonly within: Duration;
   readonly between: Duration | undefined;
 }
@@ -27,7 +27,7 @@ interface StatedSite extends Omit<Site, "roundTrips"> {
 }
 
 /** Reads the field `sites`. Returns undefined if it has added mistakes. */
-export function readSites(content: unknown, usual: UsualTrips, mistakes: Mistake[]): Site[] | undefined {
+export function readSites(content: unknown, usual: DefaultTrips, mistakes: Mistake[]): Site[] | undefined {
   const before = mistakes.length;
   const entries = readEntries(content, mistakes);
   const names = entries.map(([name]) => name);
@@ -115,7 +115,7 @@ function findRoundTrip(
   one: StatedSite,
   other: StatedSite,
   sites: readonly StatedSite[],
-  usual: UsualTrips,
+  usual: DefaultTrips,
 ): Duration | undefined {
   if (one === other) return usual.within;
   const stated = one.to.get(other.name) ?? other.to.get(one.name) ?? usual.between;
@@ -125,7 +125,7 @@ function findRoundTrip(
   return Math.min(SITE_FIELDS.to.max, ...detours);
 }
 
-function checkRoundTrips(sites: readonly StatedSite[], usual: UsualTrips): Mistake[] {
+function checkRoundTrips(sites: readonly StatedSite[], usual: DefaultTrips): Mistake[] {
   return sites.flatMap((one, index) =>
     sites.slice(index + 1).flatMap((other): Mistake[] => {
       const params = { place: `sites.${one.name}.to.${other.name}`, one: one.name, other: other.name };

@@ -1,5 +1,5 @@
 import { DEFAULT_SYSTEM, type Site, type System } from "../system.ts";
-import { usualTimeoutOf } from "../timeouts.ts";
+import { defaultTimeoutOf } from "../timeouts.ts";
 import {
   formOneGroup,
   leaderSitesOf,
@@ -10,12 +10,12 @@ import {
 } from "./sites.ts";
 
 /** In a larger cluster, more voters would only slow each write down. */
-const MAX_USUAL_VOTERS = 9;
+const MAX_DEFAULT_VOTERS = 9;
 
 /** Returns how many machines a group has by default: all of them, or a few of a large cluster without special roles. */
-function usualCopiesOf(sites: readonly Site[]): number {
+function defaultCopiesOf(sites: readonly Site[]): number {
   const count = sites.reduce((sum, site) => sum + machinesAt(site), 0);
-  if (count <= MAX_USUAL_VOTERS || formOneGroup(sites)) return count;
+  if (count <= MAX_DEFAULT_VOTERS || formOneGroup(sites)) return count;
   return Math.max(DEFAULT_SYSTEM.machines.copies, sites.filter(({ machines }) => machines > 0).length);
 }
 
@@ -23,7 +23,7 @@ function usualCopiesOf(sites: readonly Site[]): number {
  * Returns a system with other sites, and with the fields that summarise them. The number of shards and the timeout
  * follow too, if they had their defaults.
  */
-export function withSites(system: System, sites: readonly Site[], copies = usualCopiesOf(sites)): System {
+export function withSites(system: System, sites: readonly Site[], copies = defaultCopiesOf(sites)): System {
   const { machines, timeouts } = system;
   const used = sites.filter((site) => machinesAt(site) > 0);
   const count = used.reduce((sum, site) => sum + machinesAt(site), 0);
@@ -37,6 +37,6 @@ export function withSites(system: System, sites: readonly Site[], copies = usual
     "node-node": longestRoundTrip(sites, placedMembersOf(placed, count)),
     "within-zone": within,
   };
-  const detection = timeouts.detection === usualTimeoutOf(system) ? usualTimeoutOf(placed) : timeouts.detection;
+  const detection = timeouts.detection === defaultTimeoutOf(system) ? defaultTimeoutOf(placed) : timeouts.detection;
   return { ...placed, roundTrip, timeouts: { ...timeouts, detection } };
 }

@@ -24,7 +24,7 @@ import { isTimerStep, listSteps, type ValueRange } from "./steps.ts";
 export interface VariantRunner {
   /** Returns what is known about a variant, with its verdict. */
   measurementsOf(variant: Topology): Measurements;
-  /** @param seeds undefined for the usual number */
+  /** @param seeds undefined for the default number */
   measure(variant: Topology, experiment: ExperimentId, seeds: number | undefined): Promise<void>;
   /** Measures all that the needs depend on. */
   measureNeeds(variant: Topology): Promise<void>;

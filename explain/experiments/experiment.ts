@@ -11,7 +11,7 @@ import type { Spared } from "../../sim/fs/power-loss/sparing.ts";
 /** What differs from the failing run: what its disks keep, or only what chance decides after some true time. */
 export type Experiment = { readonly spared: readonly Spared[] } | { readonly otherChanceFrom: number };
 
-/** An experiment is "unclear" if the run has taken another course, which does not test the finding. */
+/** An experiment is "unclear" if the run has taken another schedule, which does not test the finding. */
 export const EXPERIMENT_OUTCOMES = ["cured", "recurs", "unclear"] as const;
 export type ExperimentOutcome = (typeof EXPERIMENT_OUTCOMES)[number];
 
@@ -112,5 +112,5 @@ function isAlike(one: Finding, other: Finding): boolean {
 
 function countCrashes({ faults }: RunReport, until: number): number {
   const crashes = faults.filter(({ planned }) => definitionOf(planned.fault.kind).crash === true);
-  return crashes.filter(({ strike }) => strike !== undefined && strike.from <= until).length;
+  return crashes.filter(({ injection }) => injection !== undefined && injection.from <= until).length;
 }

@@ -3,7 +3,14 @@ import { isEvent } from "../../runs/events.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import { hasTrait } from "./event-kinds.ts";
-import { lookUp, termAt, type DatabaseState, type Insides, type Sample, type StoreHistory } from "./insides.ts";
+import {
+  lookUp,
+  termAt,
+  type DatabaseState,
+  type StateSamples,
+  type Sample,
+  type StoreHistory,
+} from "./state-samples.ts";
 import { COPY_STATES, copyAt, hasCopy, type CopyChange, type CopyState } from "./copy-record.ts";
 import { isLeading } from "./leaders.ts";
 import { isCrash } from "./outages.ts";
@@ -13,7 +20,7 @@ type Step = Pick<CopyChange, "event" | "time" | "record"> & { readonly news: Tra
 
 export interface SampledRun {
   readonly records: readonly TraceRecord[];
-  readonly insides: Insides;
+  readonly stateSamples: StateSamples;
 }
 
 /** The write to follow. */
@@ -39,8 +46,10 @@ interface FoundCopies {
 }
 
 /** Finds the copies of one value in the samples of one group's logs and databases, up to the step `last`. */
-export function findCopies({ records, insides }: SampledRun, write: SoughtWrite, last: number): FoundCopies {
-  const stores = insides.stores.filter(({ group }) => group === write.group).map((store) => storeUntil(store, last));
+export function findCopies({ records, stateSamples }: SampledRun, write: SoughtWrite, last: number): FoundCopies {
+  const stores = stateSamples.stores
+    .filter(({ group }) => group === write.group)
+    .map((store) => storeUntil(store, last));
   const past = records.filter(({ event }) => event <= last);
   const nodes = stores.map((store) => new NodeCopy(store, write, past));
   const changes = nodes.flatMap((node) => node.changes).sort((one, other) => one.event - other.event);

@@ -1,6 +1,6 @@
 import { partitionPoint } from "../../host/partition-point.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import type { Sample } from "./insides.ts";
+import type { Sample } from "./state-samples.ts";
 
 /*
  * A moment is the index of a trace record. A fraction stands for the time between that record and the next, in which

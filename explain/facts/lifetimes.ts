@@ -81,10 +81,12 @@ export function findOutages(records: readonly TraceRecord[]): Lifetime[] {
  * @param groups those that count in a sharded cluster; by default, all
  */
 export function findPrimaries(
-  { records, states = [], insides }: Pick<RunFacts, "records"> & Partial<RunFacts>,
+  { records, states = [], stateSamples }: Pick<RunFacts, "records"> & Partial<RunFacts>,
   groups?: ReadonlySet<unknown>,
 ): Lifetime[] {
-  const shards = (insides?.stores ?? []).filter(({ group }) => group !== undefined && groups?.has(group) !== false);
+  const shards = (stateSamples?.stores ?? []).filter(
+    ({ group }) => group !== undefined && groups?.has(group) !== false,
+  );
   const roles = [
     ...states.map(({ host, rank, state }) => ({ host, rank, role: state?.role, group: undefined })),
     ...shards.flatMap(({ host, group, members }) =>

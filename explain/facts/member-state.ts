@@ -5,7 +5,7 @@ import type { RaftNodeState } from "../../topologies/raft/node.ts";
 import type { NodeState } from "../../topologies/definition/topology.ts";
 import type { WalStreamFields } from "../../topologies/wal-stream/events.ts";
 import type { SupervisedNodeState } from "../../topologies/wal-stream/supervised/node.ts";
-import type { MemberState, Timer } from "./insides.ts";
+import type { MemberState, Timer } from "./state-samples.ts";
 
 /** Reads the role, term, vote and commit index of a node from the state that the node reports. */
 export function memberOf(

@@ -56,7 +56,7 @@ export function classifyCrash(
   return own.some((each) => is(each, "host-lost-power")) ? "power" : "exit";
 }
 
-/** Whether a record shows that its machine went down, or that a partition struck it. */
+/** Whether a record shows that its machine went down, or that a partition hit it. */
 export function isOutage(record: StoryRecord): boolean {
   return isDown(record) || (record.data.kind === "fault-began" && record.data.fault === "partition");
 }

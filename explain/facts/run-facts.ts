@@ -4,7 +4,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { Contents } from "../contents/contents.ts";
 import type { CausalGraph } from "./causality.ts";
 import type { StoryTrace } from "./events.ts";
-import type { Insides } from "./insides.ts";
+import type { StateSamples } from "./state-samples.ts";
 import type { Machines } from "./machines.ts";
 import type { RunSummary } from "./run-summary.ts";
 import type { StateChange } from "./state-recorder.ts";
@@ -18,7 +18,7 @@ export interface RunFacts {
   /** The changes of node states, in order. */
   readonly states: readonly StateChange[];
   /** What the picture shows of memory, logs, tables and the network. */
-  readonly insides: Insides;
+  readonly stateSamples: StateSamples;
   /** What messages said and nodes stored. A run that an older version saved has none. */
   readonly contents?: Contents;
   /** Whether each node may apply writes in an order of its own, as those of a user's design may. */

@@ -12,7 +12,7 @@ import type { CallLocator } from "../contents/call-places.ts";
 import { ContentRecorder } from "../contents/content-recorder.ts";
 import type { Contents } from "../contents/contents.ts";
 import { decisiveTimes } from "../contents/limits.ts";
-import { InsidesRecorder } from "./insides-recorder.ts";
+import { SampleRecorder } from "./sample-recorder.ts";
 import { FieldHistory } from "./field-history.ts";
 import { causalGraph } from "./causality.ts";
 import { machinesOf, type Machines } from "./machines.ts";
@@ -23,7 +23,7 @@ import { StateRecorder } from "./state-recorder.ts";
 type StepSampler = NonNullable<RunPlanOptions["onStep"]>;
 
 /** Records everything that people are shown of a run. Pass it to the run as `trace`, together with its `onStep`. */
-export class RunRecorder extends InsidesRecorder {
+export class RunRecorder extends SampleRecorder {
   readonly observer: ContentRecorder;
   /** The roles of the nodes. A WASI program reports little more than its role, so all its fields are recorded. */
   readonly fields: FieldHistory;
@@ -86,7 +86,7 @@ export class RunRecorder extends InsidesRecorder {
       records,
       causes: causalGraph((records.at(-1)?.event ?? 0) + 1, (event) => this.causesOf(event)),
       machines: this.lanes,
-      insides: this.insides,
+      stateSamples: this.stateSamples,
       contents: this.contentsOf(report),
       isLeaderless: this.topology.leaderless === true,
       hasUnrelatedLogs: isOwnDesign(this.plan.topology),

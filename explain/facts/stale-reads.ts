@@ -23,6 +23,6 @@ export function listStaleReads(operations: readonly RecordedOperation[]): StaleR
 
 /** Returns the stale reads that a fault may have caused, because they ended after the first fault had begun. */
 export function listStaleAfterFaults({ operations, faults }: Pick<RunReport, "operations" | "faults">): StaleRead[] {
-  const first = Math.min(...faults.map(({ strike }) => strike?.from ?? Infinity));
+  const first = Math.min(...faults.map(({ injection }) => injection?.from ?? Infinity));
   return listStaleReads(operations).filter(({ read }) => (operations[read]?.completed ?? 0) >= first);
 }

@@ -7,7 +7,7 @@ import type { FileMoment } from "./file-history.ts";
 import { Flights } from "./flights.ts";
 import { GroupMoment } from "./group-film.ts";
 import { countUpTo, Histories, History, timeOf, Unread } from "../facts/history.ts";
-import { linkName } from "../facts/insides.ts";
+import { linkName } from "../facts/state-samples.ts";
 import { isRunning, type Power } from "../facts/outages.ts";
 import { indexOf, type PicturedRun, type RunIndex } from "./run-index.ts";
 import type {
@@ -83,12 +83,12 @@ export class Film {
   extend(): void {
     const { index, unread, machines } = this;
     const { run } = index;
-    const { records, insides } = run;
+    const { records, stateSamples } = run;
     index.extend();
     this.stores = storesOf(index);
-    this.cuts.extend(insides.cuts, records);
-    this.maps.extend(insides.shardMaps, records);
-    for (const [key, token] of unread.of(insides.tokens)) this.tokens.set(key, token);
+    this.cuts.extend(stateSamples.cuts, records);
+    this.maps.extend(stateSamples.shardMaps, records);
+    for (const [key, token] of unread.of(stateSamples.tokens)) this.tokens.set(key, token);
     const begun = unread.of(index.operations).filter((each) => this.concerns(each));
     for (const operation of begun) {
       this.operations.push(operation);
@@ -281,7 +281,7 @@ export class Film {
     const end = partitionPoint(this.operations, ({ invoked }) => invoked <= moment);
     const recent = this.operations.slice(Math.max(0, end - RECENT_OPERATIONS), end).map(({ key }) => key);
     const keys = [...new Set(this.keys.length > 0 ? this.keys : recent)].sort();
-    const isOrdered = this.index.run.insides.areRoutesKeys[0] === true;
+    const isOrdered = this.index.run.stateSamples.areRoutesKeys[0] === true;
     return map.routes.map(([from, to, , group]) => {
       const move = moves.find(({ route }) => route[0] === from);
       const range = { from, to: to ?? undefined };
@@ -340,7 +340,7 @@ function storesOf(index: RunIndex): StoreFilm[] {
   const { run } = index;
   const stores = storeFilms.get(run) ?? [];
   storeFilms.set(run, stores);
-  for (const history of run.insides.stores.slice(stores.length)) stores.push(new StoreFilm(history, index));
+  for (const history of run.stateSamples.stores.slice(stores.length)) stores.push(new StoreFilm(history, index));
   for (const store of stores) store.extend();
   return [...stores].sort((one, other) => (one.group ?? -1) - (other.group ?? -1));
 }

@@ -1,7 +1,7 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
 import { History } from "../facts/history.ts";
-import { termAt, type LogState, type Sample } from "../facts/insides.ts";
+import { termAt, type LogState, type Sample } from "../facts/state-samples.ts";
 import type { CellScene } from "./scene.ts";
 
 /** The entries of a log from `first` on were lost. */

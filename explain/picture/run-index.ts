@@ -3,7 +3,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { NodeState } from "../../topologies/definition/topology.ts";
 import { FileHistory } from "./file-history.ts";
 import { Histories, History, Unread } from "../facts/history.ts";
-import { linkName } from "../facts/insides.ts";
+import { linkName } from "../facts/state-samples.ts";
 import { isRunning, powerAfter, type Power } from "../facts/outages.ts";
 import type { RunFacts } from "../facts/run-facts.ts";
 import type { OperationScene, RefusalScene } from "./scene.ts";
@@ -13,7 +13,7 @@ import { isRead } from "../contents/shown-operations.ts";
 /** What a picture needs of a recorded run. */
 export type PicturedRun = Pick<
   RunFacts,
-  "records" | "machines" | "states" | "insides" | "hasUnrelatedLogs" | "isLeaderless"
+  "records" | "machines" | "states" | "stateSamples" | "hasUnrelatedLogs" | "isLeaderless"
 >;
 
 /** A flush or compaction of one database. */

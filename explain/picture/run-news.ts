@@ -1,6 +1,6 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import { Unread } from "../facts/history.ts";
-import { emptyInsides, emptyStore, type Insides, type StoreHistory } from "../facts/insides.ts";
+import { emptyStateSamples, emptyStore, type StateSamples, type StoreHistory } from "../facts/state-samples.ts";
 import type { Machines } from "../facts/machines.ts";
 import type { StateChange } from "../facts/state-recorder.ts";
 import type { PicturedRun } from "./run-index.ts";
@@ -29,31 +29,31 @@ export class NewsReader {
   /** Returns what has been recorded since the last call. Call it between two steps of the run. */
   next(): RunNews {
     const { run, unread } = this;
-    const insides = emptyInsides();
-    for (const name of LISTS) append<unknown>(insides[name], unread.of<unknown>(run.insides[name]));
-    for (const store of run.insides.stores) {
+    const stateSamples = emptyStateSamples();
+    for (const name of LISTS) append<unknown>(stateSamples[name], unread.of<unknown>(run.stateSamples[name]));
+    for (const store of run.stateSamples.stores) {
       const news = emptyStore(store.host, store.group);
       for (const name of STORE_LISTS) append<unknown>(news[name], unread.of<unknown>(store[name]));
       for (const writes of store.writes) news.writes.push(unread.of(writes));
-      insides.stores.push(news);
+      stateSamples.stores.push(news);
     }
-    return { records: unread.of(run.records), states: unread.of(run.states), insides };
+    return { records: unread.of(run.records), states: unread.of(run.states), stateSamples };
   }
 }
 
 export function emptyRun(machines: Machines): RunCopy {
-  return { machines, records: [], states: [], insides: emptyInsides() };
+  return { machines, records: [], states: [], stateSamples: emptyStateSamples() };
 }
 
 /** Appends the next part to the copy of a recording. Films of the copy show the part after {@link Film.extend}. */
-export function addNews(run: RunCopy, { records, states, insides }: RunNews): void {
+export function addNews(run: RunCopy, { records, states, stateSamples }: RunNews): void {
   append(run.records, records);
   append(run.states, states);
-  for (const name of LISTS) append<unknown>(run.insides[name], insides[name]);
-  insides.stores.forEach((news, place) => addToStore(storeAt(run.insides, place, news), news));
+  for (const name of LISTS) append<unknown>(run.stateSamples[name], stateSamples[name]);
+  stateSamples.stores.forEach((news, place) => addToStore(storeAt(run.stateSamples, place, news), news));
 }
 
-function storeAt({ stores }: Insides, place: number, { host, group }: StoreHistory): StoreHistory {
+function storeAt({ stores }: StateSamples, place: number, { host, group }: StoreHistory): StoreHistory {
   return (stores[place] ??= emptyStore(host, group));
 }
 

@@ -1,6 +1,6 @@
 import type { TraceRecord } from "../../sim/trace.ts";
 import type { Pair } from "../contents/stored-pairs.ts";
-import type { Timer } from "../facts/insides.ts";
+import type { Timer } from "../facts/state-samples.ts";
 import type { Power } from "../facts/outages.ts";
 
 /** Selects what a picture shows, which is then said to be "in focus". An omitted field selects everything. */
@@ -53,7 +53,7 @@ export interface NodeScene {
   readonly role: string;
   /** What the node reports about itself. It is all that is known of a design that does not use the engine. */
   readonly fields: readonly (readonly [name: string, value: string])[];
-  /** The kinds of fault that are active on the node. A space and a name follow if the fault strikes a single program. */
+  /** The kinds of fault that are active on the node. A space and a name follow if the fault hits a single program. */
   readonly faults: readonly string[];
   readonly stores: readonly StoreScene[];
   /** The node's last refusal of each client's latest operation, unless that operation has succeeded. */

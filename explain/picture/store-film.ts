@@ -13,7 +13,7 @@ import {
   type StoredTable,
   type StoreHistory,
   type Timer,
-} from "../facts/insides.ts";
+} from "../facts/state-samples.ts";
 import { LogHistory } from "./log-history.ts";
 import { storeName, type RunIndex } from "./run-index.ts";
 import type { StoreScene, TableScene, ValueScene } from "./scene.ts";

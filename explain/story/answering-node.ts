@@ -1,5 +1,5 @@
 /** An adapter follows redirects, so the node that a client has asked need not be the one whose server answered. */
-import type { Clue, Trail } from "./clues.ts";
+import type { Clue, CausalChain } from "./clues.ts";
 import type { FactOf, Reply } from "./fact.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.ts";
 import type { ToldRun } from "./told-run.ts";
@@ -57,13 +57,13 @@ export function findNodeOf(run: ToldRun, at: StoryRecord): string | undefined {
   return run.machines.nodes.find((each) => each === at.host || each === node);
 }
 
-/** Makes the answers of a trail quote the replies of the servers, and name the nodes that gave them. */
-export function quoteReplies(run: ToldRun, trail: Trail): Trail {
-  const { seen, clues } = trail;
+/** Makes the answers of a causal chain quote the replies of the servers, and name the nodes that gave them. */
+export function quoteReplies(run: ToldRun, chain: CausalChain): CausalChain {
+  const { seen, clues } = chain;
   const relay = findRelay(run, clues.find(({ wrong }) => wrong)?.record);
   const isOfAnswer = seen?.kind === "seen-stale" || seen?.kind === "seen-older";
   return {
-    ...trail,
+    ...chain,
     clues: clues.map((clue) => quoteReply(run, clue)),
     seen: isOfAnswer && relay ? { ...seen, host: relay.data.node } : seen,
   };

@@ -40,7 +40,7 @@ export interface Clue {
 }
 
 /** The result of tracing a finding back through the run: the candidate steps and, if known, the cause. */
-export interface Trail {
+export interface CausalChain {
   readonly clues: readonly Clue[];
   /** Whether the story shows all these clues, however many they are, because they prove the finding only together. */
   readonly needsAllClues?: boolean;
@@ -119,14 +119,16 @@ export function endOf(run: Pick<ToldRun, "trace">, operation: RecordedOperation)
  */
 export function faultClues(run: ToldRun, hosts: readonly string[], from: number, to: number, weight: number): Clue[] {
   const ends = endsOfFaults(recordsIn(run, 0, to));
-  const struck = [...ends.keys()];
+  const injected = [...ends.keys()];
   const clues = new Map<number, Clue>();
-  for (const record of struck) {
+  for (const record of injected) {
     if (!hosts.includes(record.host) || (ends.get(record) ?? Infinity) < from) continue;
     // Of the records with the same time, the last one is kept. A host's own event, such as "loses power", thus replaces
     // the less specific "fault-began" that is traced just before it.
     const { kind, fault } = record.data;
-    const alike = struck.filter(({ time, data }) => time === record.time && data.kind === kind && data.fault === fault);
+    const alike = injected.filter(
+      ({ time, data }) => time === record.time && data.kind === kind && data.fault === fault,
+    );
     const fact = eventAt(record, [...new Set(alike.map((each) => each.host))]);
     clues.set(record.time, { record, weight, fact });
   }

@@ -1,8 +1,8 @@
-/** Turns the clues of a trail into the steps and the "Why" of a story. */
+/** Turns the clues of a causal chain into the steps and the "Why" of a story. */
 import { recordsIn } from "../facts/events.ts";
 import { isTakeover } from "../facts/leaders.ts";
 import { isDown } from "../facts/outages.ts";
-import { factOf, isSameEvent, Weight, type Clue, type Trail } from "./clues.ts";
+import { factOf, isSameEvent, Weight, type Clue, type CausalChain } from "./clues.ts";
 import { evidenceOf, isSameFact, machinesIn, type Fact } from "./fact.ts";
 import type { ToldRun } from "./told-run.ts";
 import type { FurtherClues } from "./on-the-way/list-further.ts";
@@ -10,19 +10,19 @@ import { listCauses } from "./steps/step-causes.ts";
 import { findRowOfStep } from "./steps/step-row.ts";
 import { chosenSteps, decisiveStep, MAX_STEPS, type Story, type StoryStep } from "./story.ts";
 
-/** The most steps that come from the finding's own trail. The rest are kept for faults, roles and decisions. */
+/** The most steps that come from the finding's own causal chain. The rest are kept for faults, roles and decisions. */
 export const MAX_FOLLOWED = 7;
 
 export type Body = Omit<Story, "title">;
 
 /**
- * Chooses the steps of a story from the clues of a trail.
+ * Chooses the steps of a story from the clues of a causal chain.
  *
  * @param complete returns the clues that are added to the chosen ones, beyond `maxSteps`
  */
 export function compose(
   run: ToldRun,
-  trail: Trail & ({ readonly why: Fact } | { readonly seen: Fact }),
+  chain: CausalChain & ({ readonly why: Fact } | { readonly seen: Fact }),
   maxSteps = MAX_FOLLOWED,
   complete?: (told: readonly Clue[]) => FurtherClues,
 ): Body {
@@ -42,7 +42,7 @@ export function compose(
       clue.observed && clue.host !== undefined
         ? recordsIn(run, time, time).findLast((each) => each.event === event)
         : undefined;
-    const causes = trail.isRecorded === true && !clue.act ? [] : listCauses(run, clue, [...told.values()], trail.turns);
+    const causes = chain.isRecorded === true && !clue.act ? [] : listCauses(run, clue, [...told.values()], chain.turns);
     told.set(clue, {
       record: (last ?? record).index,
       time: clue.time ?? time,
@@ -57,7 +57,7 @@ export function compose(
       ...(isFurther && { added: clue.weight < Weight.ESSENTIAL ? "optional" : "essential" }),
     });
   };
-  for (const clue of rankClues(liftTakeover(trail))) {
+  for (const clue of rankClues(liftTakeover(chain))) {
     if (told.size >= (clue.weight < Weight.IMPORTANT ? Math.min(maxSteps, MAX_STEPS) : maxSteps)) break;
     addStep(clue);
   }
@@ -74,11 +74,11 @@ export function compose(
   steps.sort(
     (a, b) => a.time - b.time || rowOf(a) - rowOf(b) || (a.event ?? 0) - (b.event ?? 0) || placeOf(a) - placeOf(b),
   );
-  const why = (trail.why ?? trail.seen) as Fact;
-  const shown = trail.why === undefined ? [decisiveStep({ steps }) ?? []].flat() : chosenSteps({ steps });
+  const why = (chain.why ?? chain.seen) as Fact;
+  const shown = chain.why === undefined ? [decisiveStep({ steps }) ?? []].flat() : chosenSteps({ steps });
   const named = new Set([
     ...disks,
-    ...(trail.copies?.nodes ?? []),
+    ...(chain.copies?.nodes ?? []),
     ...steps.flatMap(({ hosts }) => hosts),
     ...machinesIn(why, all),
   ]);
@@ -89,20 +89,20 @@ export function compose(
     claim: undefined,
     steps,
     why,
-    explained: trail.why !== undefined,
-    cause: trail.why && trail.cause,
+    explained: chain.why !== undefined,
+    cause: chain.why && chain.cause,
     evidence: sortIndexes([...shown.map(({ record }) => record), ...evidenceOf(why)]),
     remedy: undefined,
     machines: all.filter((machine) => named.has(machine)),
-    keys: trail.keys ?? [],
-    copies: trail.copies,
-    facts: trail.facts,
+    keys: chain.keys ?? [],
+    copies: chain.copies,
+    facts: chain.facts,
     ...(unlisted > 0 && { unlisted }),
   };
 }
 
 /** Whatever else must give way, a reader needs the last takeover between a change and the answer that misses it. */
-function liftTakeover({ clues, missed, copies }: Trail): readonly Clue[] {
+function liftTakeover({ clues, missed, copies }: CausalChain): readonly Clue[] {
   const isLeadTaken = ({ fact, record, act }: Clue): boolean =>
     fact === undefined
       ? isTakeover(record)
@@ -122,7 +122,7 @@ function compareImportance(one: Clue, other: Clue): number {
   return isDecisive(other) - isDecisive(one) || other.weight - one.weight;
 }
 
-/** Returns the distinct clues, the heaviest first. Among equals, the order of the trail stays. */
+/** Returns the distinct clues, the heaviest first. Among equals, the order of the causal chain stays. */
 export function rankClues(clues: readonly Clue[]): Clue[] {
   const sorted = clues.toSorted(compareImportance);
   const areEqual = (a: Clue, b: Clue): boolean =>

@@ -1,5 +1,5 @@
 /**
- * The facts of which a story consists. A trail reads them from the records of a run, and only `words/` turns them into
+ * The facts of which a story consists. A causal chain reads them from the records of a run, and only `words/` turns them into
  * sentences. So order, lanes and pictures depend on a fact's kind and fields, and never on its wording.
  */
 import type { Message } from "../../host/text/message.ts";
@@ -10,7 +10,7 @@ import type { HeldState } from "../facts/held-data.ts";
 import type { CopyFact } from "./missed/facts.ts";
 import type { ProgramFact } from "./on-the-way/facts.ts";
 import type { ProtectionFact } from "./protection/facts.ts";
-import type { StateFact } from "./trails/facts.ts";
+import type { StateFact } from "./chains/facts.ts";
 
 /** A fact that adds something to another one, such as how long a fault lasted, has that one in its field `event`. */
 export type Fact = (CommonFact | CopyFact | StateFact | ProtectionFact | ProgramFact) & {

@@ -142,7 +142,7 @@ export interface Story {
     readonly complete: boolean;
     /** Whether the plan without any fault has a finding of this kind at another operation or node. */
     readonly alikeWithout: boolean;
-    /** Present if faults struck before the finding, although it needs none. The steps may show their effects. */
+    /** Present if faults hit before the finding, although it needs none. The steps may show their effects. */
     readonly needless?: true;
     /** Present if a step shows the loss of the primary as the run's hazard, although the finding needs only other faults. */
     readonly needlessHazard?: true;
@@ -181,7 +181,7 @@ export interface StorySetting {
   readonly value: SettingValue;
   /** Null if the design does not declare the setting, so that the run did not use the value. */
   readonly usual: SettingValue | null;
-  /** Whether shrinking lost the finding with the usual value. False if that was not tried. */
+  /** Whether shrinking lost the finding with the default value. False if that was not tried. */
   readonly needed: boolean;
 }
 

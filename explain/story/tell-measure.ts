@@ -68,7 +68,7 @@ export function tellMeasure(run: ToldRun, metrics: RunMetrics, name: string): St
     (stopped && followOutage(run, affected, findPeriod(run, affected, metrics, name))) ??
     (timed && followSlowest(run, affected, ofClients)) ??
     followExample(run, name) ??
-    followCourse(run, affected);
+    outlineRun(run, affected);
   const body = compose(run, { clues, why: undefined, seen }, MAX_STEPS);
   return { ...body, measure: name, title: titleOfMeasure(metrics, name) };
 }
@@ -82,11 +82,11 @@ function findPeriod(run: ToldRun, affected: readonly RecordedOperation[], metric
   const failed = countsFailures ? affected.filter((each) => !isAnswered(each)) : [];
   const [first, last] = [failed[0], failed.at(-1)];
   if (first !== undefined && last !== undefined) return { from: first.invoked, to: last.invoked + 1 };
-  const strikes = run.faults.flatMap(({ strike }) => strike ?? []);
-  if (strikes.length === 0) return { from: 0, to: Infinity };
-  const from = Math.min(...strikes.map((strike) => strike.from));
+  const injections = run.faults.flatMap(({ injection }) => injection ?? []);
+  if (injections.length === 0) return { from: 0, to: Infinity };
+  const from = Math.min(...injections.map((injection) => injection.from));
   if (name === RETURN_OF_WRITES) return { from, to: from + (valuesOf(metrics, name)?.sum ?? Infinity) };
-  return { from, to: Math.max(...strikes.map(({ to }) => to)) };
+  return { from, to: Math.max(...injections.map(({ to }) => to)) };
 }
 
 /** Shows the faults, an operation that they stopped, who took over, and the success that ended the outage. */
@@ -164,7 +164,7 @@ function listExampleClues(run: ToldRun, name: string): Clue[] {
 }
 
 /** No single operation shows any other metric, so this only outlines the run. */
-function followCourse(run: ToldRun, all: readonly RecordedOperation[]): Account {
+function outlineRun(run: ToldRun, all: readonly RecordedOperation[]): Account {
   const ends = [...all.slice(0, 1), ...all.slice(-1)];
   return {
     clues: [

@@ -30,15 +30,15 @@ export interface FollowedEvents {
  * Selects the story's steps and whatever carries, stores or removes the followed thing. For the story's own subject, it
  * adds the exchange that directly caused each step, and ends with the story.
  */
-export function selectRelated(run: IndexedRun, trail: FollowedEvents, distinct: () => EventSelection): EventSelection {
+export function selectRelated(run: IndexedRun, chain: FollowedEvents, distinct: () => EventSelection): EventSelection {
   const selection = new EventSelection(run);
   selection.addSteps();
   const steps = [...run.steps.keys(), ...run.harms];
-  const end = trail.isOfStory && steps.length > 0 ? Math.max(...steps) : Infinity;
-  const start = trail.isOfStory ? findStart(run, trail, steps) : 0;
-  const found = run.records.filter(({ index }) => trail.found[index] === 1 && index >= start && index <= end);
-  if (trail.isOfStory) for (const cause of listCausesOfSteps(run)) selection.add(cause);
-  switch (trail.followed?.kind) {
+  const end = chain.isOfStory && steps.length > 0 ? Math.max(...steps) : Infinity;
+  const start = chain.isOfStory ? findStart(run, chain, steps) : 0;
+  const found = run.records.filter(({ index }) => chain.found[index] === 1 && index >= start && index <= end);
+  if (chain.isOfStory) for (const cause of listCausesOfSteps(run)) selection.add(cause);
+  switch (chain.followed?.kind) {
     case "search":
       for (const { index } of found) selection.require(index);
       return selection;
@@ -47,13 +47,13 @@ export function selectRelated(run: IndexedRun, trail: FollowedEvents, distinct: 
       return selection;
     case "write":
       addWrite(run, selection, found);
-      addOwnFiles(run, selection, trail.found);
+      addOwnFiles(run, selection, chain.found);
       break;
     case "file":
       addFile(run, selection, found);
       break;
     case "key":
-      addKey(run, selection, found, trail.isOfStory);
+      addKey(run, selection, found, chain.isOfStory);
       break;
     case "node":
       for (const { index } of found) if (distinct().has(index)) selection.add(index);
@@ -61,7 +61,7 @@ export function selectRelated(run: IndexedRun, trail: FollowedEvents, distinct: 
     case undefined:
       if (run.steps.size === 0) addLandmarks(run, selection);
   }
-  for (const { host, last } of trail.lifetimes) {
+  for (const { host, last } of chain.lifetimes) {
     if (last !== undefined && last <= end && run.at(last).host === host) selection.add(last);
   }
   addOutages(run, selection, found[0]?.index ?? Infinity);

@@ -190,14 +190,14 @@ export class RunSequence {
   }
 
   private findLifetimesOf({ followed, real }: FollowTarget): Lifetime[] {
-    const { records, story, insides } = this.run.source;
+    const { records, story, stateSamples } = this.run.source;
     if (followed?.kind === "file") return findFileLifetimes(records, real);
     if (followed?.kind !== "write") return [];
     if (story?.copies && nameWrite(story.copies) === real) return findCopyLifetimes(records, story.copies.changes);
     const write = parseWrite(real);
-    if (insides === undefined || write.value === null) return [];
-    return [...new Set(insides.stores.map(({ group }) => group))].flatMap((group) => {
-      const { changes, hasGap } = findCopies({ records, insides }, { ...write, group, isUnique: false }, Infinity);
+    if (stateSamples === undefined || write.value === null) return [];
+    return [...new Set(stateSamples.stores.map(({ group }) => group))].flatMap((group) => {
+      const { changes, hasGap } = findCopies({ records, stateSamples }, { ...write, group, isUnique: false }, Infinity);
       // A copy that seems to be gone may be in a table whose content was not recorded.
       return findCopyLifetimes(records, changes).map((copy) => (hasGap ? { ...copy, isLost: false } : copy));
     });

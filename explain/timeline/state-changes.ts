@@ -33,7 +33,7 @@ export function findStateChanges(source: SequenceSource): Map<number, Message[]>
   // The logs of a user's design are in its own files.
   for (const { index, data } of source.hasUnrelatedLogs === true ? source.records : [])
     if (isEvent(data, "file-written")) add(index, checkedMessage("inspector-unsynced", { bytes: data.bytes }));
-  if (source.insides === undefined || source.states === undefined) return changes;
+  if (source.stateSamples === undefined || source.states === undefined) return changes;
   const film = new Film(source as PicturedRun, { operations: [] });
   const shown = new Map<string, { readonly beat: number; readonly states: ReadonlyMap<string, Message> }>();
   // A state may begin in a step without a record. It then belongs to the machine's next record, not to that of another.

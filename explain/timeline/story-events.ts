@@ -10,7 +10,7 @@ import { NOTHING } from "../../runs/describe-stored.ts";
 import { isService } from "../facts/traffic.ts";
 import { storesData } from "../../topologies/blocks/services.ts";
 
-/** A person reads this many rows, including those for gaps. */
+/** An operator reads this many rows, including those for gaps. */
 export const MAX_STORY_ROWS = 40;
 
 /** Events leave this many of those rows to the longest gaps. */

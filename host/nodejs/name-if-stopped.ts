@@ -11,11 +11,11 @@ import { runningTest } from "./running-test.ts";
 import { readTimeoutFactor } from "./watchdog.ts";
 
 /** A run is named after this many seconds, because the output of a test that is killed may be lost. */
-const PATIENCE = 10;
+const CLIENT_TIMEOUT = 10;
 
 /**
  * The watcher reads the current runs from descriptor 3: a line of JSON with a serial number and their names. Its
- * standard input ends with the test's process or thread, whatever ends that. Its patience doubles with each note, so
+ * standard input ends with the test's process or thread, whatever ends that. Its timeout doubles with each note, so
  * that a test of a slow program gets only a few.
  */
 const WATCHER = `
@@ -80,7 +80,7 @@ function startWatcher(): number {
   const opened = openSync(join(folder, "runs"), "w+");
   rmSync(folder, { recursive: true });
   // In a group of its own, the watcher outlives Ctrl-C. Without variables, it gets no options of a debugger.
-  const watcher = spawn(process.execPath, ["-e", WATCHER, String(PATIENCE * readTimeoutFactor()), STOPPED], {
+  const watcher = spawn(process.execPath, ["-e", WATCHER, String(CLIENT_TIMEOUT * readTimeoutFactor()), STOPPED], {
     stdio: ["pipe", "ignore", "inherit", opened],
     detached: true,
     windowsHide: true,

@@ -1,18 +1,18 @@
-/** Reads how much processor time a thread has used, from another thread or process. */
+/** Reads how much CPU time a thread has used, from another thread or process. */
 import { readFileSync, readlinkSync } from "node:fs";
 
 // A run replaces these functions, so the originals are taken before any run.
 const [readFile, cpuUsage] = [readFileSync, process.cpuUsage.bind(process)];
 
-/** Linux states processor time in hundredths of a second, whatever the kernel's own tick is. */
+/** Linux states CPU time in hundredths of a second, whatever the kernel's own tick is. */
 const MILLISECONDS_PER_TICK = 10;
 /** The places of `utime` and `stime` in a thread's file `stat`, counted from its state. */
 const TIME_FIELDS = [11, 12];
 /** In the other states, a thread is running, is waiting for a processor, or has been stopped from outside. */
 const SLEEPING_STATES = ["S", "D"];
 
-/** Processor time so far, in milliseconds. */
-export interface ProcessorUsage {
+/** CPU time so far, in milliseconds. */
+export interface CpuUsage {
   /** The time of all threads of the process that asks. */
   readonly process: number;
   /** Undefined unless the operating system tells about single threads, as Linux does. */
@@ -33,12 +33,12 @@ export function nameMainThread(pid: number | undefined): string | undefined {
   return pid === undefined ? undefined : `${pid}/task/${pid}`;
 }
 
-export function readUsage(thread?: string): ProcessorUsage {
+export function readUsage(thread?: string): CpuUsage {
   const { user, system } = cpuUsage();
   return { process: (user + system) / 1_000, thread: thread === undefined ? undefined : readThread(thread) };
 }
 
-function readThread(thread: string): ProcessorUsage["thread"] {
+function readThread(thread: string): CpuUsage["thread"] {
   let stat: string;
   try {
     stat = readFile(`/proc/${thread}/stat`, "utf8");

@@ -1,5 +1,5 @@
 /** Decides when a thread hangs. Time that a busy or suspended machine withholds from the thread does not count. */
-import type { ProcessorUsage } from "./processor-time.ts";
+import type { CpuUsage } from "./processor-time.ts";
 
 /** The variable of the environment that multiplies the limits of all watchdogs. */
 export const TIMEOUT_FACTOR = "FAULTLINE_TIMEOUT_FACTOR";
@@ -12,7 +12,7 @@ const MAX_CHECK_INTERVAL = 500;
 
 /** The limit that a thread has reached without any progress. */
 export interface Hang {
-  /** "computing" is measured in processor time, and "waiting" in real time. */
+  /** "computing" is measured in CPU time, and "waiting" in real time. */
   readonly spent: "computing" | "waiting";
   readonly seconds: number;
 }
@@ -39,16 +39,16 @@ export class Watchdog {
   /** Milliseconds between two checks. */
   readonly interval: number;
   private readonly timeout: number;
-  private readonly read: () => ProcessorUsage;
-  private before: ProcessorUsage | undefined;
+  private readonly read: () => CpuUsage;
+  private before: CpuUsage | undefined;
   private computed = 0;
   private waited = 0;
 
   /**
-   * @param timeout the milliseconds of processor time that the thread may use without progress
+   * @param timeout the milliseconds of CPU time that the thread may use without progress
    * @param read returns the usage of the watched thread
    */
-  constructor(timeout: number, read: () => ProcessorUsage) {
+  constructor(timeout: number, read: () => CpuUsage) {
     this.interval = Math.min(MAX_CHECK_INTERVAL, timeout / 4);
     this.timeout = timeout;
     this.read = read;
@@ -70,7 +70,7 @@ export class Watchdog {
     return this.waited >= maxWait ? { spent: "waiting", seconds: Math.round(maxWait) / 1_000 } : undefined;
   }
 
-  private count(before: ProcessorUsage, now: ProcessorUsage): void {
+  private count(before: CpuUsage, now: CpuUsage): void {
     const { interval } = this;
     const ofProcess = Math.min(interval, now.process - before.process);
     const isIdle = ofProcess < IDLE_SHARE * interval;

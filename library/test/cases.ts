@@ -19,7 +19,7 @@ import { printStory } from "../../terminal/print-story.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { runNamed, UNKNOWN_FILE } from "./failure.ts";
-import { surveyDesign, type SurveyDepth } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign, type ProfileDepth } from "../../scenarios/profile/design-profile.ts";
 
 /** How much was tried for a saved case that has passed. */
 export interface CaseResult {
@@ -63,7 +63,7 @@ async function testCase(file: string, other: string | undefined, variants: numbe
   const exact = await run(plan);
   const here = {
     run,
-    surveyDesign: (depth: SurveyDepth) => surveyDesign(design, thisThread, depth),
+    profileDesign: (depth: ProfileDepth) => profileDesign(design, thisThread, depth),
     workers: 1,
     isTimeUp: () => false,
   };

@@ -31,7 +31,7 @@ import { runQuickly } from "../../hunt/plan-runner.ts";
 import { checkOperations, checkPlans } from "../../loading/check-fit.ts";
 import { isScenarioModule } from "../../loading/scenario-word.ts";
 import { ownDesignNamed, designNamed, registered, scenarioAtOnce, scenarioOf } from "../../loading/subjects.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { UsageError, wordsOf } from "../../terminal/usage-error.ts";
 import { huntOnThisThread } from "./hunt.ts";
@@ -198,7 +198,7 @@ async function assertSeeds(given: ScenarioGiven, options: AssertOptions): Promis
   for (const [id, design] of designs) {
     checkOperations(scenario.name, scenario, design);
     const fitted = await fitScenario(scenario, design, (depth) =>
-      surveyDesign(design, { drain: new NodeDrain() }, depth),
+      profileDesign(design, { drain: new NodeDrain() }, depth),
     );
     const areDefaults = own === undefined && scenario.hasDefaultDesigns === true;
     const test = new SeedTest(fitted, id, design, openLedger(scenario, design, [...designs.values()], areDefaults));

@@ -80,11 +80,11 @@ export function defineWorkload<State, Operation = WorkloadRequest>(
     throw new TypeError(
       "defineWorkload needs exactly one of 'model', 'checker' and 'check' (docs/scenarios.md#queues-locks-and-your-own-operations)",
     );
-  const usualChanges = CHANGES_PER_KEY[check === undefined ? "searched" : "checked"];
+  const defaultChanges = CHANGES_PER_KEY[check === undefined ? "searched" : "checked"];
   return {
     operations,
     probe,
-    changesPerKey: changesPerKey === undefined ? usualChanges : [changesPerKey],
+    changesPerKey: changesPerKey === undefined ? defaultChanges : [changesPerKey],
     finish:
       finish === undefined
         ? createDefaultFinish(operations, probe, check !== undefined)

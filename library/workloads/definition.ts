@@ -82,6 +82,6 @@ export interface WorkloadDefinition<State, Operation = WorkloadRequest> {
   readonly finish?: (client: WorkloadClient) => Promise<boolean | void>;
   /** The number of changes after which plans go on with a new key. Default: 6 or 12, and far more with `check`. */
   readonly changesPerKey?: number;
-  /** Whether the judge is known to be right, so that a calm client which contradicts it shows a bug. Default false. */
+  /** Whether the judge is known to be right, so that a fault-free client which contradicts it shows a bug. Default false. */
   readonly trusted?: boolean;
 }

@@ -128,8 +128,8 @@ function createCheckedStep<State, Request>(
 ): Step {
   return (before, call) => {
     const { op, key } = call;
-    const refuse = (deed: string): TypeError =>
-      blame(`the model's step for ${describeCall(call)} ${deed}`, Reflect.get(model, "step"));
+    const refuse = (userAction: string): TypeError =>
+      blame(`the model's step for ${describeCall(call)} ${userAction}`, Reflect.get(model, "step"));
     const given = JSON.parse(before) as State;
     const result: unknown = model.step(given, { op, key, ...copyData(call.arguments) } as Request);
     const isObject = Object.prototype.toString.call(result) === "[object Object]";

@@ -15,19 +15,19 @@ const RELEASES = { first: 2, second: 12 };
 /** The judge reads the result from the last call. If that is a refused `acquire`, the lock should have been free. */
 export async function finishLock(client: WorkloadClient, lease: Duration): Promise<boolean> {
   const grace = GRACE_PERIODS * lease;
-  const patience = patienceOf(client, lease);
+  const timeout = clientTimeoutOf(client, lease);
   const began = client.now();
   // Waiting for the end of a lease costs simulated time, so only some keys test it.
   const awaitsExpiry = lease < Infinity && client.random.chance(1, 4);
   // The first attempt shows whether a holder was forgotten, and the grant whether the tokens were.
-  let grant = await awaitGrant(client, lease, patience, !awaitsExpiry);
+  let grant = await awaitGrant(client, lease, timeout, !awaitsExpiry);
   // A slow recovery may explain a long wait. The store has recovered by now, so the new lease must end in time.
   if (grant !== undefined && client.now() > began + grace) grant = await awaitGrant(client, lease, grace, false);
 
   if (grant !== undefined && !(await freesOnRelease(client, lease, grant, RELEASES.first))) {
     // One refusal may be due to a late failover, or to an `acquire` that was held up. All that ends in time.
     await client.sleep(client.within);
-    grant = await awaitGrant(client, lease, patience, true);
+    grant = await awaitGrant(client, lease, timeout, true);
     if (grant !== undefined && !(await freesOnRelease(client, lease, grant, RELEASES.second))) grant = undefined;
   }
   const history = client.history();
@@ -38,7 +38,7 @@ export async function finishLock(client: WorkloadClient, lease: Duration): Promi
 }
 
 /** Returns how long a lock may be refused, because the store is still recovering or a lease runs. */
-function patienceOf(client: WorkloadClient, lease: Duration): Duration {
+function clientTimeoutOf(client: WorkloadClient, lease: Duration): Duration {
   return Math.max(client.within, lease === Infinity ? 0 : GRACE_PERIODS * lease);
 }
 
@@ -50,7 +50,7 @@ function release(client: WorkloadClient, { owner, token }: Grant): Promise<Workl
 async function awaitGrant(
   client: WorkloadClient,
   lease: Duration,
-  patience: Duration,
+  timeout: Duration,
   releasesHolder: boolean,
 ): Promise<Grant | undefined> {
   let heldSince: number | undefined;
@@ -60,7 +60,7 @@ async function awaitGrant(
     heldSince = call.outcome === "ok" ? (heldSince ?? call.completed) : undefined;
     if (heldSince === undefined) continue;
     const waited = call.invoked - heldSince;
-    if (call.value !== null || waited > patience) return grantsIn([call])[0];
+    if (call.value !== null || waited > timeout) return grantsIn([call])[0];
     if (refusals > 0 && mayBeOrphaned(client.history(), lease)) return undefined;
     // A server may refuse the release of a token that has expired, so it is tried only once in a round.
     const holder = releasesHolder ? findHolder(client.history()) : undefined;
@@ -99,5 +99,5 @@ async function releaseAndAcquire(client: WorkloadClient, lease: Duration, held: 
     }
   }
   // A late release need not have an effect, and an `acquire` without an answer may hold the lock. So its lease must end.
-  return awaitGrant(client, lease, patienceOf(client, lease), false);
+  return awaitGrant(client, lease, clientTimeoutOf(client, lease), false);
 }

@@ -39,7 +39,7 @@ export function lockWorkload(
         },
         async run(client, drawn) {
           const [grant] = grantsIn([await client.call("acquire", drawn)]);
-          // A lock that is still held when a fault strikes is released by a later step, or never.
+          // A lock that is still held when a fault is injected is released by a later step, or never.
           if (grant === undefined || client.random.chance(1, 2)) return;
           await client.sleep(client.random.pick([0, 0, MILLISECOND, 20 * MILLISECOND]));
           await release(client, grant);

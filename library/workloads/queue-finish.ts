@@ -32,7 +32,7 @@ export async function finishQueue(client: WorkloadClient, redelivery: Duration):
 
   const due = Math.ceil(DUE_PERIODS * redelivery);
   const long = Math.max(due, client.within);
-  // An `ack` may only have hidden its message for longer. Idle time costs processor time, so few tests wait that out.
+  // An `ack` may only have hidden its message for longer. Idle time costs CPU time, so few tests wait that out.
   const usual = hasTime && !client.random.chance(1, 4) ? GRACE_PERIODS * redelivery : long;
   if (!(await returnsAfterAck(client, redelivery, MESSAGES.first, usual))) return true;
   // One return may be a copy from a retry, or be due to a late failover or to a node that lags. All that ends in time.
@@ -69,14 +69,14 @@ async function redeliversInTime(client: WorkloadClient, redelivery: Duration): P
     // The new message may wait behind an old one that has come again, which would distort its times.
     if (delivery !== undefined) return (await drain(client, redelivery)) !== "lacking";
     const waited = received.invoked - enqueue.completed;
-    if (waited > patienceOf(client, redelivery)) return false;
+    if (waited > clientTimeoutOf(client, redelivery)) return false;
     await backOff(client, redelivery / 2, waited);
   }
   return (await drain(client, redelivery, GRACE_PERIODS * redelivery)) !== "lacking";
 }
 
 /** Returns how long an empty queue may keep back a message, because it is still recovering or its timers run. */
-function patienceOf(client: WorkloadClient, redelivery: Duration): Duration {
+function clientTimeoutOf(client: WorkloadClient, redelivery: Duration): Duration {
   return Math.max(client.within, GRACE_PERIODS * redelivery);
 }
 
@@ -84,7 +84,7 @@ function patienceOf(client: WorkloadClient, redelivery: Duration): Duration {
 async function drain(
   client: WorkloadClient,
   redelivery: Duration,
-  patience = patienceOf(client, redelivery),
+  timeout = clientTimeoutOf(client, redelivery),
 ): Promise<DrainResult> {
   const planned = client.history().filter(({ final }) => !final).length;
   const seen = new Set<string>();
@@ -102,10 +102,10 @@ async function drain(
       await callUntilKnown(client, "ack", delivery);
       if (!seen.has(delivery.value)) lastNew = client.now();
       seen.add(delivery.value);
-      if (client.now() > lastNew + patience) break;
+      if (client.now() > lastNew + timeout) break;
     } else if (emptySince !== undefined) {
       if (findMissing(client.history()).length === 0) return isSlow ? "slow" : "empty";
-      if (waited > patience) return "lacking";
+      if (waited > timeout) return "lacking";
       isSlow ||= waited > GRACE_PERIODS * redelivery;
       await backOff(client, redelivery / 2, waited);
     }

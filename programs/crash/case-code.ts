@@ -3,7 +3,7 @@ import { outcomeText, parseOutcome } from "../../runs/crash/states/describe-outc
 const FAULTS = ["io-error", "full-disk", "short-write", "partial-write"] as const;
 
 /**
- * A fault that strikes one call.
+ * A fault that hits one call.
  *
  * - `io-error`: the call fails with EIO.
  * - `full-disk`: the call, and each later one that needs room, fails with ENOSPC.
@@ -31,14 +31,14 @@ export interface Crash extends Position {
 }
 
 /**
- * What a fault strikes: the workload; `check`, when it opens the files that the workload has left ("restart"); or the
+ * What a fault hits: the workload; `check`, when it opens the files that the workload has left ("restart"); or the
  * workload, when it runs a second time on these files ("again").
  */
-export type StruckProgram = "workload" | "restart" | "again";
+export type FaultyProgram = "workload" | "restart" | "again";
 
 export interface Fault extends Position {
   readonly name: FaultName;
-  readonly run: StruckProgram;
+  readonly run: FaultyProgram;
 }
 
 /** One case: a crash of the workload, perhaps followed by a crash of the recovery, or a fault of the disk. */
@@ -79,7 +79,7 @@ export function parseCase(code: string): CrashCase | undefined {
   if (name !== undefined) {
     return {
       crashes: [],
-      fault: { calls: Number(calls), extra: Number(extra), name, run: run as StruckProgram },
+      fault: { calls: Number(calls), extra: Number(extra), name, run: run as FaultyProgram },
     };
   }
   const [own = "", next, ...more] = code.split("/");

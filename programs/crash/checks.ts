@@ -22,7 +22,7 @@ export interface Opening {
 
 /** Runs the user's `check` once for each distinct disk content, and counts the cases that the test has tried. */
 export class Checks {
-  /** The runs in which a fault struck. */
+  /** The runs in which a fault hit. */
   faults = 0;
   /** Whether `check` has timed out on some disk. Waiting for the timeout on further disks would take minutes. */
   hangs = false;

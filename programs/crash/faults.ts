@@ -1,6 +1,6 @@
 import { msg } from "../../host/text/translatable.ts";
 import type { Baseline } from "./baseline.ts";
-import { samePosition, type Fault, type StruckProgram } from "./case-code.ts";
+import { samePosition, type Fault, type FaultyProgram } from "./case-code.ts";
 import { explained } from "./crash-test-error.ts";
 import { onlyReads } from "./disk/disk-call.ts";
 import type { Failure } from "./failure.ts";
@@ -8,8 +8,8 @@ import { describeOutcome } from "./judge.ts";
 import { sameOutcome, type ProgramOutcome } from "./outcome.ts";
 import { endOf, type Plan, type RecordedCall, type ProgramRecording } from "./recording.ts";
 import { HangingError } from "./run-program.ts";
-import { sampleFaultSites, faultsOf, createInjector, type FaultSite } from "./strikes.ts";
-import { StruckRun } from "./struck-run.ts";
+import { sampleFaultSites, faultsOf, createInjector, type FaultSite } from "./injections.ts";
+import { FaultyRun } from "./faulty-run.ts";
 
 /** The cost of one run with a fault, in units of the option `states`. */
 const STATES_A_RUN = 10;
@@ -40,7 +40,7 @@ export class FaultExplorer {
 
   /** @throws CrashTestError if most faults miss their calls */
   async explore(): Promise<Failure | undefined> {
-    return (await this.strikeAll("workload")) ?? (await this.strikeAll("restart")) ?? (await this.strikeAll("again"));
+    return (await this.injectAll("workload")) ?? (await this.injectAll("restart")) ?? (await this.injectAll("again"));
   }
 
   /** Tries a single case. */
@@ -48,20 +48,20 @@ export class FaultExplorer {
     const clean = await this.withoutFault(fault.run);
     const target = clean.calls.find((call) => samePosition(call, fault));
     if (target === undefined || !faultsOf(target.call, this.posix).includes(fault.name)) return "missing";
-    return this.strike(clean, { target, name: fault.name }, fault.run);
+    return this.inject(clean, { target, name: fault.name }, fault.run);
   }
 
-  private async withoutFault(run: StruckProgram): Promise<ProgramRecording> {
+  private async withoutFault(run: FaultyProgram): Promise<ProgramRecording> {
     return run === "workload" ? this.baseline.recording : this.record(run, "every point");
   }
 
-  private record(run: StruckProgram, plan: Plan): Promise<ProgramRecording> {
+  private record(run: FaultyProgram, plan: Plan): Promise<ProgramRecording> {
     const { stage, recording } = this.baseline;
     if (run === "again") return runAgain(this.baseline, plan);
     return run === "workload" ? stage.repeat(plan) : stage.check(stage.copy(endOf(recording).volume), plan);
   }
 
-  private async strikeAll(run: StruckProgram): Promise<Failure | undefined> {
+  private async injectAll(run: FaultyProgram): Promise<Failure | undefined> {
     const { checks } = this.baseline;
     const clean = await this.withoutFault(run);
     if (run === "again" && "error" in clean.outcome) {
@@ -80,7 +80,7 @@ export class FaultExplorer {
     let missed = 0;
     for (const site of sites) {
       if (this.retried.has(sortOf(site))) continue;
-      const failure = await this.strike(clean, site, run);
+      const failure = await this.inject(clean, site, run);
       if (failure === "missing") missed++;
       else if (failure !== undefined) return failure;
     }
@@ -94,47 +94,47 @@ export class FaultExplorer {
     ]);
   }
 
-  private async strike(
+  private async inject(
     clean: ProgramRecording,
     site: FaultSite,
-    run: StruckProgram,
+    run: FaultyProgram,
   ): Promise<Failure | "missing" | undefined> {
     const { stage, settings, checks } = this.baseline;
     const { target, name } = site;
-    const strikes = createInjector(clean.calls, site, this.posix);
-    const plan = { strikes, after: clean.calls.indexOf(target), settles: settings.promise === "whole" };
-    const struck = await this.record(run, plan);
-    if (struck.beforeFault.length === 0) return "missing";
+    const affects = createInjector(clean.calls, site, this.posix);
+    const plan = { affects, after: clean.calls.indexOf(target), settles: settings.promise === "whole" };
+    const injected = await this.record(run, plan);
+    if (injected.beforeFault.length === 0) return "missing";
     checks.faults++;
-    const finding = (await this.judgeData(clean, struck, site, run)) ?? this.judgeEnd(struck, site);
+    const finding = (await this.judgeData(clean, injected, site, run)) ?? this.judgeEnd(injected, site);
     if (finding === undefined) return undefined;
     const { volume } = finding.point;
     const where = { crashes: [], fault: { calls: target.calls, extra: target.extra, name, run } } as const;
-    return { before: volume, found: () => stage.copy(volume), ...finding, where, recording: struck };
+    return { before: volume, found: () => stage.copy(volume), ...finding, where, recording: injected };
   }
 
   private async judgeData(
     clean: ProgramRecording,
-    struck: ProgramRecording,
+    injected: ProgramRecording,
     { target }: FaultSite,
-    run: StruckProgram,
+    run: FaultyProgram,
   ): Promise<Finding | undefined> {
-    if (run === "workload") return new StruckRun(this.baseline, struck, target).judge();
-    if (run === "again") return findForgottenData(this.baseline, clean, struck);
+    if (run === "workload") return new FaultyRun(this.baseline, injected, target).judge();
+    if (run === "again") return findForgottenData(this.baseline, clean, injected);
     // The library may fail to open, but the next attempt must find everything.
     const { checks, recording, judge } = this.baseline;
-    const [point, saved] = [endOf(struck), endOf(recording)];
+    const [point, saved] = [endOf(injected), endOf(recording)];
     const problem = await judge.judge((await checks.afterKill(point.volume)).outcome, saved, saved.acknowledged);
     return problem && { problem, point };
   }
 
-  private judgeEnd(struck: ProgramRecording, site: FaultSite): Finding | undefined {
-    const { outcome } = struck;
+  private judgeEnd(injected: ProgramRecording, site: FaultSite): Finding | undefined {
+    const { outcome } = injected;
     const seconds = "error" in outcome && outcome.error instanceof HangingError ? outcome.error.seconds : undefined;
     if (seconds === undefined) return undefined;
-    if (struck.calls.filter(({ strike }) => strike !== undefined).length < MIN_RETRIES) {
+    if (injected.calls.filter(({ injection }) => injection !== undefined).length < MIN_RETRIES) {
       const text = msg`after ${seconds} seconds, it has neither succeeded nor failed; this limit is Faultline's, and FAULTLINE_TIMEOUT_FACTOR multiplies it`;
-      return { problem: { kind: "hangs", text }, point: endOf(struck) };
+      return { problem: { kind: "hangs", text }, point: endOf(injected) };
     }
     this.retried.add(sortOf(site));
     const { kind } = site.target.call;
@@ -170,23 +170,23 @@ function readsOfOldData({ calls }: ProgramRecording): RecordedCall[] {
  * the second run without faults has a different result.
  *
  * @param clean the second run without faults
- * @param struck the second run with a read that failed
+ * @param injected the second run with a read that failed
  */
 async function findForgottenData(
   baseline: Baseline,
   clean: ProgramRecording,
-  struck: ProgramRecording,
+  injected: ProgramRecording,
 ): Promise<Pick<Failure, "problem" | "point"> | undefined> {
   const { checks, recording } = baseline;
   // If a save has failed, the later ones cannot be compared.
-  if ("error" in struck.outcome || struck.saves.length !== clean.saves.length) return undefined;
+  if ("error" in injected.outcome || injected.saves.length !== clean.saves.length) return undefined;
   const leftBy = async ({ saves }: ProgramRecording, save: number): Promise<ProgramOutcome | undefined> => {
     const point = saves[save]?.point;
     return point && checks.peek(point.volume);
   };
   const isSame = (one: ProgramOutcome, other: ProgramOutcome | undefined): boolean =>
     other !== undefined && sameOutcome(one, other);
-  for (const [save, { point }] of struck.saves.entries()) {
+  for (const [save, { point }] of injected.saves.entries()) {
     if (point === undefined) continue;
     const { outcome: found } = await checks.afterKill(point.volume);
     const usual = await leftBy(clean, save);

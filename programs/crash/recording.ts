@@ -11,8 +11,8 @@ import { keep, type ProgramOutcome } from "./outcome.ts";
 export interface RecordedCall extends Position {
   readonly call: DiskCall;
   readonly callers: Callers;
-  /** The fault that struck the call, if any. */
-  readonly strike: InjectedFault | undefined;
+  /** The fault that hit the call, if any. */
+  readonly injection: InjectedFault | undefined;
   /** The number of saves that had been acknowledged before the call. */
   readonly saved: number;
 }
@@ -51,7 +51,7 @@ export interface ProgramRecording {
   readonly saves: readonly Save[];
   readonly outcome: ProgramOutcome;
   readonly simulatedProcess: SimulatedProcess;
-  /** Copies of the disk just before the fault, and before earlier concurrent calls. Empty if no fault struck. */
+  /** Copies of the disk just before the fault, and before earlier concurrent calls. Empty if no fault was injected. */
   readonly beforeFault: readonly Moment[];
   /** Whether calls were under way when the program returned or threw. */
   readonly busy: boolean;
@@ -59,9 +59,9 @@ export interface ProgramRecording {
   readonly changes: number;
 }
 
-/** How a fault strikes a run. */
+/** How a fault hits a run. */
 export interface FaultPlan {
-  readonly strikes: (call: DiskCall) => InjectedFault | undefined;
+  readonly affects: (call: DiskCall) => InjectedFault | undefined;
   /** The approximate number of calls before the fault. */
   readonly after: number;
   /** Whether saves before the fault are made durable, even if the library does not sync them. */
@@ -87,7 +87,7 @@ export class DiskCallRecorder implements CallObserver {
   private readonly plan: Plan;
   private position: Position = { calls: 0, extra: 0 };
   private readonly moments: Moment[] = [];
-  private hasStruck = false;
+  private wasInjected = false;
   private savesBeforeFault = 0;
   private isOver = false;
 
@@ -100,15 +100,15 @@ export class DiskCallRecorder implements CallObserver {
   }
 
   before(call: DiskCall): InjectedFault | undefined {
-    const strike = typeof this.plan === "object" ? this.plan.strikes(call) : undefined;
-    if (typeof this.plan !== "object" || this.hasStruck) return strike;
+    const injection = typeof this.plan === "object" ? this.plan.affects(call) : undefined;
+    if (typeof this.plan !== "object" || this.wasInjected) return injection;
     const { disk, pending, traced } = this.simulatedProcess;
-    if (strike !== undefined || (pending > 1 && traced)) {
+    if (injection !== undefined || (pending > 1 && traced)) {
       this.moments.push({ begun: this.calls.length, volume: disk.snapshot() });
     }
-    this.hasStruck = strike !== undefined;
+    this.wasInjected = injection !== undefined;
     this.savesBeforeFault = this.saves.length;
-    return strike;
+    return injection;
   }
 
   during(torn: number, syncs: boolean): void {
@@ -123,14 +123,14 @@ export class DiskCallRecorder implements CallObserver {
     });
   }
 
-  after(call: DiskCall, strike: InjectedFault | undefined): void {
+  after(call: DiskCall, injection: InjectedFault | undefined): void {
     const { calls, extra } = this.position;
     this.position = isNumbered(call) ? { calls: calls + 1, extra: 0 } : { calls, extra: extra + 1 };
     this.calls.push({
       ...this.position,
       call,
       callers: this.simulatedProcess.callers,
-      strike,
+      injection,
       saved: this.saves.length,
     });
     if (!onlyReads(call) && call.kind !== "close" && this.wantsPoint()) this.pointNow();
@@ -142,23 +142,23 @@ export class DiskCallRecorder implements CallObserver {
     if (this.isOver) return;
     const { plan, saves, simulatedProcess } = this;
     const { disk } = simulatedProcess;
-    if (typeof plan === "object" && plan.settles && !this.hasStruck) settled(disk.volume);
+    if (typeof plan === "object" && plan.settles && !this.wasInjected) settled(disk.volume);
     const isKept =
-      plan === "every point" || (this.hasStruck && saves.length < this.savesBeforeFault + SAVES_AFTER_FAULT);
+      plan === "every point" || (this.wasInjected && saves.length < this.savesBeforeFault + SAVES_AFTER_FAULT);
     const point = isKept || this.points.at(-1)?.changes === disk.changes ? this.pointNow() : undefined;
     saves.push({ value: keep(value), changes: disk.changes, point, busy: simulatedProcess.pending > 0 });
     if (point !== undefined) point.acknowledged = saves.length;
   }
 
   end(outcome: ProgramOutcome, busy = false): ProgramRecording {
-    const { calls, saves, simulatedProcess, hasStruck } = this;
+    const { calls, saves, simulatedProcess, wasInjected } = this;
     if (this.plan !== "no points") this.pointNow();
     const { world } = simulatedProcess.disk;
-    const points = hasStruck
+    const points = wasInjected
       ? thinned(this.points, calls, 0, 0)
       : thinned(this.points, calls, world.cutBudget, MIN_POINTS_A_SERIES);
-    world.hasSampledCuts ||= !hasStruck && points.length < this.points.length;
-    const beforeFault = hasStruck ? this.moments : [];
+    world.hasSampledCuts ||= !wasInjected && points.length < this.points.length;
+    const beforeFault = wasInjected ? this.moments : [];
     this.isOver = true;
     simulatedProcess.disk.observer = undefined;
     simulatedProcess.traced = false;
@@ -168,7 +168,7 @@ export class DiskCallRecorder implements CallObserver {
 
   private wantsPoint(): boolean {
     if (typeof this.plan !== "object") return this.plan === "every point";
-    return this.hasStruck && this.saves.length === this.savesBeforeFault && this.points.length < POINTS_AFTER_FAULT;
+    return this.wasInjected && this.saves.length === this.savesBeforeFault && this.points.length < POINTS_AFTER_FAULT;
   }
 
   private pointNow(): CrashPoint {

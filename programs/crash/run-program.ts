@@ -37,7 +37,7 @@ const EVENTS = ["unhandledRejection", "uncaughtException"] as const;
 /**
  * Runs a program until it ends, as a process of its own would: an error that nobody handles ends it too.
  *
- * @param extra the milliseconds that the program may take beyond the usual limit
+ * @param extra the milliseconds that the program may take beyond the default limit
  */
 export async function runProgram(
   simulatedProcess: SimulatedProcess,

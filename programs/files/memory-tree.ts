@@ -44,7 +44,7 @@ interface MemoryLayout {
 
 /**
  * The files of one start of a program that do not lie on its disk: those that its node was given, /tmp, a few
- * devices, and its copy of a root folder. Their calls take no time, and no fault strikes them.
+ * devices, and its copy of a root folder. Their calls take no time, and no fault hits them.
  */
 export class MemoryTree implements MountedFiles {
   readonly volume: Volume;

@@ -1,5 +1,5 @@
 import { models, type CheckOptions, type HistoryModel } from "../../checkers/catalogue.ts";
-import { usualFunction } from "../../checkers/formats/usual-names.ts";
+import { commonFunction } from "../../checkers/formats/common-names.ts";
 import { HistoryError, operationsOf, type HistoryEntry, type Operation } from "../../checkers/history.ts";
 import { isEvidence, judge } from "../../checkers/judge-history.ts";
 import { render } from "../../messages/render.ts";
@@ -66,7 +66,7 @@ function findDataRow(entries: readonly HistoryEntry[], isHandedOver: boolean): O
   const working = new Set(succeeded.map(({ f }) => f));
   const failed = entries.find(({ type, f }) => type !== "invoke" && !working.has(f));
   const hasData = succeeded.some(({ value }) => !EMPTY.test(JSON.stringify(value ?? null)));
-  const hasChanged = isHandedOver || succeeded.some(({ f }) => usualFunction(f) !== "read");
+  const hasChanged = isHandedOver || succeeded.some(({ f }) => commonFunction(f) !== "read");
   const reason = failed === undefined ? "Record the writes too." : `Its error: ${failed.error ?? ""}`;
   const missing = `in no seed did a ${failed?.f ?? "write"} succeed, or a read find anything. ${reason}`;
   return { kind: "work", name: "data", done: hasData || (hasChanged && failed === undefined), missing };
@@ -167,7 +167,7 @@ export class History {
     demandOptions(`the model ${name}`, options, [...model.options, "results"]);
     this.judged = Math.max(this.judged, this.entries.length);
     if (options.results === "check" && this.unrecorded !== undefined) throw this.unrecorded;
-    const operations = operationsOf(this.entries.map((entry) => ({ ...entry, f: usualFunction(entry.f) })));
+    const operations = operationsOf(this.entries.map((entry) => ({ ...entry, f: commonFunction(entry.f) })));
     const { verdict, violations, unknown, count, owed } = judgeRecorded(model, operations, options);
     const reason = `the model ${name} cannot judge the history: ${unknown === undefined ? "" : render(unknown)}`;
     // In one seed, faults may keep every read from finding a write. The control must be caught in some seed.
@@ -190,7 +190,7 @@ export class History {
 
   /** Reads from before the first fault cannot show what the faults have done. */
   private oweRead(model: HistoryModel, operations: readonly Operation[]): void {
-    const [first] = this.faults.struck;
+    const [first] = this.faults.injected;
     if (first === undefined) return;
     const done = operations.some((each) => isEvidence(model, each) && isAnswered(each) && each.completed > first.time);
     const missing = "in no seed was anything read after a fault. Before sim.check(), read until that succeeds.";

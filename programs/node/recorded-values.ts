@@ -1,6 +1,6 @@
 /** Turns what a recorded function was given, and what it has returned, into the fields of a history. */
 import { completionOf } from "../../checkers/formats/change-result.ts";
-import { ASKING, usualFunction } from "../../checkers/formats/usual-names.ts";
+import { ASKING, commonFunction } from "../../checkers/formats/common-names.ts";
 import { COUNTING, type HistoryEntry, type HistoryValue } from "../../checkers/history.ts";
 import { demand } from "./options.ts";
 
@@ -20,7 +20,7 @@ export function completeWith(
   returned: unknown,
   leaveOut: (error: Error) => void,
 ): Pick<HistoryEntry, "type" | "value" | "result"> {
-  const f = usualFunction(name);
+  const f = commonFunction(name);
   const copy = (): HistoryValue | undefined => copyValue(`the result of ${name}`, returned);
   const mayBeValue = COUNTING.has(f) ? typeof returned === "number" : !WITHOUT_VALUE.has(f) && returned !== undefined;
   if (ASKING.has(f) || FILLING.has(f) || (value === undefined && mayBeValue))

@@ -6,7 +6,7 @@ import { DeadlockFailure } from "../../sim/failure.ts";
 import type { Sim } from "./api.ts";
 import { errorText } from "./failure/error-text.ts";
 import { describeOpenThings } from "./failure/open-things.ts";
-import { Faults, type StruckFault } from "./faults/faults.ts";
+import { Faults, type TriggeredFault } from "./faults/faults.ts";
 import { History, type OwedRow } from "./history.ts";
 import type { JournalEntry, Observation } from "./journal.ts";
 import { TEST, type SimulateSettings } from "./options.ts";
@@ -34,7 +34,7 @@ export interface Run {
   readonly time: Duration;
   readonly entries: readonly JournalEntry[];
   readonly observations: readonly Observation[];
-  readonly faults: readonly StruckFault[];
+  readonly faults: readonly TriggeredFault[];
   readonly ledger: readonly OwedRow[];
   readonly variant: Variant;
   readonly crashes: number;
@@ -148,7 +148,7 @@ async function runVariant(
     failure: world.failure,
     time: simulation.kernel.now,
     entries: journal.entries,
-    faults: faults.struck,
+    faults: faults.injected,
     variant,
     suspects: [...(world.lateWork?.suspects ?? [])],
   };

@@ -3,7 +3,7 @@
 export const MEBIBYTE = 1 << 20;
 
 /**
- * The maximum processor time between two calls that reach the simulator. It is below the limits of the watchdog for
+ * The maximum CPU time between two calls that reach the simulator. It is below the limits of the watchdog for
  * seeds, whose error message is less specific.
  */
 export const MAX_BUSY_SECONDS = 10;

@@ -33,7 +33,7 @@ export interface ClusterSettings extends Placement {
 /** What the nodes of one run share, and what outlives their restarts. No program can see it. */
 export abstract class ProgramCluster implements ProgramRun {
   readonly settings: ClusterSettings;
-  hasFaultStruck = (): boolean => false;
+  wasFaultInjected = (): boolean => false;
   stopped: ProgramRun["stopped"];
   /** The kinds of operations that have succeeded. */
   readonly answered = new Set<string>();
@@ -89,8 +89,8 @@ export abstract class ProgramCluster implements ProgramRun {
     return this.createNode(host);
   }
 
-  watchFaults(hasStruck: () => boolean): void {
-    this.hasFaultStruck = hasStruck;
+  watchFaults(wasInjected: () => boolean): void {
+    this.wasFaultInjected = wasInjected;
   }
 
   /**

@@ -12,7 +12,7 @@ import type { Program } from "../program.ts";
 import { toRealPath, type FolderOptions } from "./folder-options.ts";
 
 /** That of Debian's root, and of Docker. */
-const USUAL_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+const DEFAULT_PATH = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
 /** All programs of an adapter share one listing of its root folder, which takes long to hash. */
 const rootsOfAdapters = new WeakMap<object, ProgramRoot>();
@@ -30,7 +30,7 @@ export function findRoot(
   const { path } = folder.resolve(mountPoint);
   if (path !== mountPoint) throw new MessageError(text("root-linked-disk", { mountPoint, path }));
   const user = findRootUser(folder, name ?? "user", mountPoint);
-  const root = { folder, user, added: user.files, env: { PATH: USUAL_PATH, HOME: user.home } };
+  const root = { folder, user, added: user.files, env: { PATH: DEFAULT_PATH, HOME: user.home } };
   rootsOfAdapters.set(options, root);
   return root;
 }

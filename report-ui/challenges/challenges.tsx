@@ -2,7 +2,7 @@ import { signal, useSignal } from "@preact/signals";
 import { useEffect, useMemo, useRef } from "preact/hooks";
 import type { Message } from "../../host/text/message.ts";
 import { familyOf } from "../../topologies/families.ts";
-import { deedWords } from "../playground/controls.tsx";
+import { userActionWords } from "../playground/controls.tsx";
 import type { LiveRun } from "../playground/live-run.ts";
 import { addressSettingsOf } from "../playground/session-address.ts";
 import type { Session } from "../playground/session.ts";
@@ -216,7 +216,9 @@ function Hints({ id, design, isGuardShown }: Props) {
             </p>
             <ol>
               {solution.steps.map((step, place) => (
-                <li key={place}>{step.kind === "wait" ? page.say("challenge-wait", step) : deedWords(step, page)}</li>
+                <li key={place}>
+                  {step.kind === "wait" ? page.say("challenge-wait", step) : userActionWords(step, page)}
+                </li>
               ))}
             </ol>
           </>

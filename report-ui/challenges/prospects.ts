@@ -1,13 +1,13 @@
 /** What is known about winning each challenge on each mode. It gives hints, and judges nothing. */
 
-import type { Deed } from "../playground/session.ts";
+import type { UserAction } from "../playground/session.ts";
 import type { ChallengeId } from "./challenge.ts";
 import { singleFamily } from "../../topologies/single/family.ts";
 import { walStreamFamily } from "../../topologies/wal-stream/family.ts";
 import { raftFamily } from "../../topologies/raft/family.ts";
 import { shardedFamily } from "../../topologies/sharded/family.ts";
 
-export type SolutionStep = Deed | { readonly kind: "wait"; readonly seconds: number };
+export type SolutionStep = UserAction | { readonly kind: "wait"; readonly seconds: number };
 
 /** A way to win from a fresh start with {@link SOLVED_NODES} nodes. */
 interface Solution {
@@ -22,7 +22,7 @@ interface Solution {
     | "unaware"
     | "compacted";
   readonly steps: readonly SolutionStep[];
-  /** Whether the last two steps are too close together for a person, who has to pause the clock for them. */
+  /** Whether the last two steps are too close together for a reader, who has to pause the clock for them. */
   readonly needsPause?: true;
 }
 

@@ -66,12 +66,12 @@ export function overlapFacts({ older, newer, from, to }: Overlap, run: Run): Fac
 
 /** Says which of the user's actions up to `time` went beyond the design's fault model. */
 export function excessFacts({ faults }: Run, time: number): Fact[] {
-  const struck = faults.filter(({ strike }) => strike !== undefined && strike.from <= time);
-  const isForced = struck.some(
+  const injected = faults.filter(({ injection }) => injection !== undefined && injection.from <= time);
+  const isForced = injected.some(
     ({ planned: { fault }, fate }) =>
       fault.kind === "operator" && fault.action === "promote-anyway" && fate === "fired",
   );
-  const beyond = struck.find((each) => excusesHarm(each) && each.planned.fault.kind !== "operator");
+  const beyond = injected.find((each) => excusesHarm(each) && each.planned.fault.kind !== "operator");
   return [
     ...(beyond === undefined ? [] : [fact("beyond", { fault: beyond.planned.fault.kind })]),
     ...(isForced ? [fact("forced")] : []),

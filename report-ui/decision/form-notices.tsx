@@ -13,7 +13,7 @@ import {
   NEED_NAMES,
   parseNeed,
   possibleMeanings,
-  usualWithNeeds,
+  defaultWithNeeds,
   withNeeds,
   type NeedName,
   type Systems,
@@ -37,7 +37,7 @@ export function FormNotices({ systems, system, hasSites = false }: Props) {
   const page = usePage();
   const settings = currentSettings(page.settings);
   const asked = withNeeds(system, settings);
-  const usual = hasSites ? asked : usualWithNeeds(systems, system, settings);
+  const usual = hasSites ? asked : defaultWithNeeds(systems, system, settings);
   const brought = differingNeeds(asked, usual).map((field) => {
     const [name, before] = [NEED_NAMES.find((each) => NEED_FIELDS[each] === field), valueOfField(usual, field)];
     return page.say("needs-of-system", {

@@ -7,7 +7,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { completeScenario } from "../../scenarios/definition/complete-scenario.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import type { ToEngineRoom } from "./messages.ts";
 
@@ -43,6 +43,6 @@ export async function planOf(subject: ToEngineRoom["subject"], drain: Drain): Pr
   const fitted =
     design === undefined
       ? scenario
-      : await fitScenario(scenario, design, (depth) => surveyDesign(design, { drain }, depth));
+      : await fitScenario(scenario, design, (depth) => profileDesign(design, { drain }, depth));
   return drawPlan(fitted, subject.topology, subject.seed);
 }

@@ -1,6 +1,6 @@
 import type { Drain } from "../../host/drain.ts";
 import type { Duration } from "../../host/time.ts";
-import { InsidesRecorder } from "../../explain/facts/insides-recorder.ts";
+import { SampleRecorder } from "../../explain/facts/sample-recorder.ts";
 import { machinesOf, type Machines } from "../../explain/facts/machines.ts";
 import { NewsReader } from "../../explain/picture/run-news.ts";
 import { GrowingRun } from "../../runs/growing-run.ts";
@@ -53,8 +53,8 @@ export class LiveSession {
     const topology = topologyOf(session);
     const plan = planUpTo(session, planned);
     const { nodes, disks, clients } = machinesOf(topology, plan);
-    const trace = new InsidesRecorder([...nodes, ...disks, ...clients]);
-    const { records, insides } = trace;
+    const trace = new SampleRecorder([...nodes, ...disks, ...clients]);
+    const { records, stateSamples } = trace;
     const recorder = new StateRecorder(records, nodes);
     const run = new GrowingRun(topology, plan, {
       drain: this.drain,
@@ -65,7 +65,7 @@ export class LiveSession {
       },
     });
     await run.runTo(request.planned === undefined ? planned : to);
-    const reader = new NewsReader({ records, insides, states: recorder.states });
+    const reader = new NewsReader({ records, stateSamples, states: recorder.states });
     return { session, planned, run, machines: { nodes, disks, clients }, records, reader };
   }
 }

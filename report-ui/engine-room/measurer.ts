@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 import { withSeed, type Measurements, type Series } from "../../evaluation/saved/measurements.ts";
-import { isStruckBy, listSiteLosses } from "../../evaluation/site-loss.ts";
+import { isAffectedBy, listSiteLosses } from "../../evaluation/site-loss.ts";
 import type { System } from "../../evaluation/system.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
 import type { MeasuringEngine } from "./engine.ts";
@@ -66,5 +66,5 @@ export class Measurer {
 function countRuns({ design, experiment }: Series, system: System): number {
   const topology = topologyNamed(design);
   if (experiment !== "siteLoss" || topology === undefined) return 1;
-  return listSiteLosses(system).filter((loss) => isStruckBy(loss, topology, system)).length;
+  return listSiteLosses(system).filter((loss) => isAffectedBy(loss, topology, system)).length;
 }

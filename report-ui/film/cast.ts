@@ -1,7 +1,7 @@
 import { SECOND, type Duration } from "../../host/time.ts";
 import { familyOf } from "../../topologies/families.ts";
 import { startOf } from "../playground/session-plan.ts";
-import { newSession, serversOf, untilAfter, type Act, type Deed, type Session } from "../playground/session.ts";
+import { newSession, serversOf, untilAfter, type Act, type UserAction, type Session } from "../playground/session.ts";
 import { KEY, SCRIPTS, type Action, type Part, type ScriptedHazard } from "./scripts.ts";
 
 /** The roles of a design's nodes when a script begins. In a sharded cluster, they are the roles for the script's key. */
@@ -37,7 +37,9 @@ export function stageScript(hazard: ScriptedHazard, design: string, cast: Cast):
   for (const { cues } of SCRIPTS[hazard]) {
     for (const [action, pause] of cues) {
       // No two acts of a session may have the same time.
-      acts.push(...deedsOf(action, session, cast).map((deed, place) => ({ ...deed, at: time + place + 1 })));
+      acts.push(
+        ...userActionsOf(action, session, cast).map((userAction, place) => ({ ...userAction, at: time + place + 1 })),
+      );
       time += pause;
     }
     ends.push(time);
@@ -45,7 +47,7 @@ export function stageScript(hazard: ScriptedHazard, design: string, cast: Cast):
   return { session: { ...session, acts, until: untilAfter(time) }, ends };
 }
 
-function deedsOf(action: Action, session: Session, cast: Cast): Deed[] {
+function userActionsOf(action: Action, session: Session, cast: Cast): UserAction[] {
   switch (action.kind) {
     case "write":
       return [{ kind: "write", key: KEY }];

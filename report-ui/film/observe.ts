@@ -13,43 +13,43 @@ import {
 } from "./frame.ts";
 
 /** What an observation needs beyond the snapshot of its step. */
-export interface Course extends Pick<Frame, "confirmed"> {
+export interface StepContext extends Pick<Frame, "confirmed"> {
   /** The snapshots of the earlier steps. */
   readonly earlier: readonly Snapshot[];
   /** Whether the step's request began in this step. */
   readonly isNewRequest: boolean;
 }
 
-export function observeFiles(now: Snapshot, course: Course): Observation {
+export function observeFiles(now: Snapshot, context: StepContext): Observation {
   const { request, nodes } = now;
   const [primary, replica] = nodes as readonly [NodeFrame, NodeFrame];
   const disk = sharedDiskIn(now);
   const isDangling = replica.list?.some(({ isMissing }) => isMissing) === true;
   if (request?.kind === "read" && request.outcome !== "waiting") {
     if (request.outcome !== "ok") return { note: isDangling ? "read-deleted" : "read-withheld", harm: "failed-reads" };
-    if (isOutdated(request, course))
+    if (isOutdated(request, context))
       return { note: hasOldList(now, replica) ? "read-old-list" : "read-unchecked", harm: "stale-reads" };
   }
   if (disk === undefined) {
-    const isRewritten = course.earlier.some(({ nodes: before }) => before[1]?.value !== replica.value);
+    const isRewritten = context.earlier.some(({ nodes: before }) => before[1]?.value !== replica.value);
     const isCompacted = now.disks.some(({ tables }) => tables.some(({ state }) => state !== "live"));
-    return { note: isRewritten && replica.value === course.confirmed && !isCompacted ? "write-arrived" : "own-files" };
+    return { note: isRewritten && replica.value === context.confirmed && !isCompacted ? "write-arrived" : "own-files" };
   }
   if (isDangling) return { note: "list-dangling" };
   const leased = disk.tables.filter(({ state }) => state === "leased").map(({ table }) => table);
   if (replica.list?.some(({ table }) => leased.includes(table)) === true) return { note: "leased" };
   if (hasOldList(now, replica)) return { note: "list-old" };
-  const first = course.earlier[0]?.nodes[0] ?? primary;
+  const first = context.earlier[0]?.nodes[0] ?? primary;
   return { note: hasOldList(now, first) ? "list-current" : "shared-files" };
 }
 
-export function observeFailover(now: Snapshot, course: Course): Observation {
+export function observeFailover(now: Snapshot, context: StepContext): Observation {
   const { request } = now;
-  if (request === undefined || !course.isNewRequest) return observeTakeover(now, course);
-  return request.kind === "write" ? observeWrite(now, request) : observeRead(now, request, course);
+  if (request === undefined || !context.isNewRequest) return observeTakeover(now, context);
+  return request.kind === "write" ? observeWrite(now, request) : observeRead(now, request, context);
 }
 
-function observeTakeover(now: Snapshot, { confirmed }: Course): Observation {
+function observeTakeover(now: Snapshot, { confirmed }: StepContext): Observation {
   const kept = keptValues(now);
   if (kept.length === 0) return { note: "only-disk-gone", harm: "lost-all" };
   if (!kept.includes(confirmed)) return { note: "only-copy-gone", harm: "lost-writes" };
@@ -72,7 +72,7 @@ function observeWrite(now: Snapshot, { outcome, value }: RequestFrame): Observat
   return { note: isCopied ? "write-copied" : "write-alone" };
 }
 
-function observeRead(now: Snapshot, request: RequestFrame, course: Course): Observation {
+function observeRead(now: Snapshot, request: RequestFrame, context: StepContext): Observation {
   const successor = successorIn(now);
   const asked = now.nodes.findIndex(({ host }) => host === request.node);
   const isDiskBack = now.disks.every(({ isDestroyed }) => !isDestroyed);
@@ -82,17 +82,17 @@ function observeRead(now: Snapshot, request: RequestFrame, course: Course): Obse
     if (now.nodes[asked]?.isFenced) return { note: "read-fenced" };
     return { note: request.code === "unconfirmed" ? "read-index" : "read-withheld" };
   }
-  if (isOutdated(request, course)) {
-    const isKept = ((successor ?? now.nodes[0])?.value ?? 0) >= course.confirmed;
+  if (isOutdated(request, context)) {
+    const isKept = ((successor ?? now.nodes[0])?.value ?? 0) >= context.confirmed;
     if (!isKept) return { note: "write-missing", harm: "lost-writes" };
     return { note: now.disks[asked]?.writes.length === 0 ? "read-empty" : "read-unchecked", harm: "stale-reads" };
   }
-  const wasBehind = course.earlier.every(({ nodes }) => nodes[asked]?.value !== request.value);
+  const wasBehind = context.earlier.every(({ nodes }) => nodes[asked]?.value !== request.value);
   if (wasBehind) return { note: "caught-up" };
-  const hasOpenWrite = course.earlier.some(({ request: each }) => (each?.value ?? 0) > course.confirmed);
+  const hasOpenWrite = context.earlier.some(({ request: each }) => (each?.value ?? 0) > context.confirmed);
   return { note: hasOpenWrite ? "read-last-confirmed" : "read-current" };
 }
 
-function isOutdated({ value = 0 }: RequestFrame, { confirmed }: Course): boolean {
+function isOutdated({ value = 0 }: RequestFrame, { confirmed }: StepContext): boolean {
   return value < confirmed;
 }

@@ -220,8 +220,8 @@ function writeShapes({ writes, isDestroyed }: DiskFrame, missed: number | undefi
   return writes.map(({ value, state }, place) => {
     const text = state === "unconfirmed" ? `${valueText(value)} ?` : valueText(value);
     // An unconfirmed write disappears with its disk too, but nobody has lost anything by that.
-    const struck = isDestroyed && state === "unconfirmed" ? " deleted" : "";
-    const look = `chip copy ${value === missed && state === "stored" ? "missed" : state}${struck}`;
+    const injected = isDestroyed && state === "unconfirmed" ? " deleted" : "";
+    const look = `chip copy ${value === missed && state === "stored" ? "missed" : state}${injected}`;
     return { id: `write ${value}`, look, text, x, y: 22 + place * 23, width, height: 20 };
   });
 }

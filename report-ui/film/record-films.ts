@@ -74,8 +74,8 @@ async function recordFrames(hazard: ScriptedHazard, design: string, cast: Cast, 
     const confirmed = film.operations.findLast(
       (each) => !each.reads && each.outcome === "ok" && (each.answered ?? Infinity) <= moment,
     );
-    const course = { earlier: frames, confirmed: Number(confirmed?.value ?? 0), isNewRequest: invoked > since };
-    frames.push({ ...snapshot, confirmed: course.confirmed, ...observe(snapshot, course) });
+    const context = { earlier: frames, confirmed: Number(confirmed?.value ?? 0), isNewRequest: invoked > since };
+    frames.push({ ...snapshot, confirmed: context.confirmed, ...observe(snapshot, context) });
     since = end;
   }
   return frames;

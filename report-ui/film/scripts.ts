@@ -86,7 +86,7 @@ const LISTED = {
     FIRST_WRITE,
     step("primary-cut-off", on("primary", "isolate"), WRITE),
     step("primary-unplugged", WAIT, on("primary", "unplug", REPLACED)),
-    // A client may spend all its patience on the silent primary, so it tries twice.
+    // A client may spend all its timeout on the silent primary, so it tries twice.
     step("read", READ, READ),
     LAST_WRITE,
     step("read-old-primary", on("primary", "plug", BRIEF), READ_OLD_PRIMARY),

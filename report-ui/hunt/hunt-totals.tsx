@@ -88,14 +88,14 @@ function Scenarios({ hunt }: Props) {
 function Faults({ hunt: { counts } }: Props) {
   const page = usePage();
   const language = page.language.value;
-  const struck = counts.faults.filter(({ fired }) => fired > 0).sort((a, b) => b.fired - a.fired);
-  const most = struck[0]?.fired ?? 1;
+  const injected = counts.faults.filter(({ fired }) => fired > 0).sort((a, b) => b.fired - a.fired);
+  const most = injected[0]?.fired ?? 1;
   const builds = counts.tested?.builds;
   return (
     <section class="hunt-faults">
       <h2>{page.say("hunt-page-faults")}</h2>
-      {struck.length === 0 && <p class="hint">{page.say("hunt-page-none")}</p>}
-      <ShortList items={struck}>
+      {injected.length === 0 && <p class="hint">{page.say("hunt-page-none")}</p>}
+      <ShortList items={injected}>
         {(some) => (
           <ul class="hunt-bars">
             {some.map((fault) => (

@@ -17,7 +17,7 @@ export interface TextLabel extends Box {
 export interface MessageLabel extends TextLabel {
   readonly message: MessageScene;
   /** Points along the part of its route that the message has behind it. */
-  readonly trail: readonly Point[];
+  readonly chain: readonly Point[];
 }
 
 export interface MarkLabel {
@@ -155,7 +155,7 @@ function placeMessages({ stage, messages, words, isResting }: Labelled, space: L
         cross(range(-2, 3), range(-40, 41, 8), (right, down) => placeAt(share, right * (width / 4 - 3), down)),
       );
     const { share, x, y } = isResting && isNamed ? space.place(listPlaces()) : placeAt(reached);
-    return { message, trail: pointsOn(route, share), text, x, y, width, height };
+    return { message, chain: pointsOn(route, share), text, x, y, width, height };
   });
 }
 

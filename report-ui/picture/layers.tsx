@@ -75,9 +75,11 @@ export function ShapeView({ shape }: { readonly shape: Shape }) {
       {title !== undefined && <title>{title}</title>}
       {isBox && <rect width={width} height={height} rx={/\b(role|tag|badge)\b/.test(look) ? height / 2 : 4} />}
       {/\b(writing|unfinished)\b/.test(look) && <rect class="half" width={width / 2} height={height} rx={4} />}
-      {/\b(lost|missing|deleted)\b/.test(look) && <line class="strike" x1={2} y1={height - 2} x2={width - 2} y2={2} />}
+      {/\b(lost|missing|deleted)\b/.test(look) && (
+        <line class="cross-out" x1={2} y1={height - 2} x2={width - 2} y2={2} />
+      )}
       {/\bstranded\b/.test(look) && (
-        <path class="strike" d={`M2,${height - 2}L${width - 2},2M2,2L${width - 2},${height - 2}`} />
+        <path class="cross-out" d={`M2,${height - 2}L${width - 2},2M2,2L${width - 2},${height - 2}`} />
       )}
       {text !== undefined && (
         <text key={text} x={x} y={top} dy="0.35em">
@@ -241,9 +243,9 @@ export function Messages({
 }) {
   return (
     <g aria-hidden={action === undefined}>
-      {labels.map(({ message, trail, text, x, y, width, height }, place) => (
+      {labels.map(({ message, chain, text, x, y, width, height }, place) => (
         <g key={place} class={`message${message.dropped ? " dropped" : ""}`}>
-          <path class="trail" d={`M${trail.join("L")}L${x + width / 2},${y + height / 2}`} />
+          <path class="trail" d={`M${chain.join("L")}L${x + width / 2},${y + height / 2}`} />
           <g transform={`translate(${x + width / 2},${y + height / 2})`} {...(action && pressable(action, message))}>
             <rect x={-width / 2} y={-height / 2} width={width} height={height} rx={height / 2} />
             <text dy="0.35em">{text}</text>

@@ -51,7 +51,7 @@ export function besideOf(box: Box, card: Card, width: number): Pick<Box, "x" | "
 }
 
 /**
- * Returns the segments of a vertical line from `box` down to `end` that cross no text. A continuous line would strike
+ * Returns the segments of a vertical line from `box` down to `end` that cross no text. A continuous line would cross
  * through the cells below.
  */
 export function gapsBelow(box: Box, card: Card, end: number): (readonly [from: number, to: number])[] {

@@ -67,7 +67,7 @@ export function openedNode(node: NodeScene, width: number, drawing: Drawing): Co
     });
   };
   const present = log.filter(({ state }) => state !== "absent" && state !== "trimmed");
-  // While the node is down, lost entries are struck out where they were. After the restart, they are no longer drawn in
+  // While the node is down, lost entries are crossed out where they were. After the restart, they are no longer drawn in
   // memory, the page cache or the disk.
   const gone = present.filter(({ state }) => state === "lost" && isRunning(node.power));
   const kept = present.filter((cell) => !gone.includes(cell));

@@ -11,7 +11,7 @@ import {
   outagesOf,
   serversOf,
   type Act,
-  type Deed,
+  type UserAction,
   type Outage,
 } from "./session.ts";
 
@@ -42,7 +42,7 @@ function outagesNow(live: LiveRun): Outage[] {
 }
 
 /** Returns what a click on a machine does. */
-function powerDeed(outages: readonly Outage[], host: string): Deed {
+function powerUserAction(outages: readonly Outage[], host: string): UserAction {
   const outage = openOutage(outages, host);
   if (outage === undefined) return { kind: "off", host };
   if (outage.cause === "unplug") return { kind: "plug", host };
@@ -50,35 +50,37 @@ function powerDeed(outages: readonly Outage[], host: string): Deed {
 }
 
 /** Cuts all links of a machine, or heals them if all are cut. */
-function networkDeed(outages: readonly Outage[], host: string, linked: readonly string[]): Deed {
+function networkUserAction(outages: readonly Outage[], host: string, linked: readonly string[]): UserAction {
   const isCut = linked.every((other) => other === host || openOutage(outages, host, other) !== undefined);
   return { kind: isCut ? "rejoin" : "isolate", host };
 }
 
 /** Returns what a click on a link does. */
-function linkDeed(outages: readonly Outage[], host: string, other: string): Deed {
+function linkUserAction(outages: readonly Outage[], host: string, other: string): UserAction {
   return { kind: openOutage(outages, host, other) === undefined ? "cut" : "heal", host, other };
 }
 
 export function pictureActions(live: LiveRun, page: Page): Pick<PictureProps, "onNode" | "onDisk" | "onLink"> {
   const outages = outagesNow(live);
-  const actionOf = <Hosts extends string[]>(deedOf: (outages: readonly Outage[], ...hosts: Hosts) => Deed) => ({
-    label: (...hosts: Hosts) => deedWords(deedOf(outages, ...hosts), page),
-    act: (...hosts: Hosts) => live.act(deedOf(outages, ...hosts)),
+  const actionOf = <Hosts extends string[]>(
+    userActionOf: (outages: readonly Outage[], ...hosts: Hosts) => UserAction,
+  ) => ({
+    label: (...hosts: Hosts) => userActionWords(userActionOf(outages, ...hosts), page),
+    act: (...hosts: Hosts) => live.act(userActionOf(outages, ...hosts)),
   });
   const { all, linked } = serversOf(live.session.peek());
   // A service never goes down, so a click on it makes it unreachable.
   const onNode = actionOf((now, host: string) =>
-    all.includes(host) ? powerDeed(now, host) : networkDeed(now, host, linked),
+    all.includes(host) ? powerUserAction(now, host) : networkUserAction(now, host, linked),
   );
-  return { onNode, onDisk: actionOf(powerDeed), onLink: actionOf(linkDeed) };
+  return { onNode, onDisk: actionOf(powerUserAction), onLink: actionOf(linkUserAction) };
 }
 
 /** "Cut the power of node-1". */
-export function deedWords(deed: Deed, page: Page): string {
-  const { kind, ...params } = deed;
-  const id = `deed-${"action" in deed ? deed.action : "from" in deed ? "read-from" : kind}`;
-  return page.say(isMessageId(id) ? id : "deed-operate", params);
+export function userActionWords(userAction: UserAction, page: Page): string {
+  const { kind, ...params } = userAction;
+  const id = `user-action-${"action" in userAction ? userAction.action : "from" in userAction ? "read-from" : kind}`;
+  return page.say(isMessageId(id) ? id : "user-action-operate", params);
 }
 
 /** Sends a write or a read, for which the client finds a node. */
@@ -92,7 +94,7 @@ export function Requests({ live, chosen }: ControlProps) {
         {page.say("playground-write", { key, value })}
       </button>
       <button type="button" onClick={() => live.act({ kind: "read", key })}>
-        {deedWords({ kind: "read", key }, page)}
+        {userActionWords({ kind: "read", key }, page)}
       </button>
       <Choice label={page.say("playground-key")} chosen={chosen} options={KEYS} />
     </div>
@@ -130,13 +132,13 @@ export function Machines({ live, chosen }: ControlProps) {
   const isFreePlay = page.settings["challenge"] === undefined;
   // A stopped clock matters only to a lease.
   const canSuspend = isFreePlay && session.design === "raft:lease";
-  const row = (title: string, hosts: readonly string[], cell: (host: string) => [Deed, string, boolean?]) => (
+  const row = (title: string, hosts: readonly string[], cell: (host: string) => [UserAction, string, boolean?]) => (
     <tr key={title}>
       <th scope="row">{title}</th>
       {all.map((host) => {
         if (!hosts.includes(host)) return <td key={host} />;
-        const [deed, sign, isDown = false] = cell(host);
-        const words = deedWords(deed, page);
+        const [userAction, sign, isDown = false] = cell(host);
+        const words = userActionWords(userAction, page);
         return (
           <td key={host}>
             <button
@@ -144,7 +146,7 @@ export function Machines({ live, chosen }: ControlProps) {
               class={isDown ? "is-down" : undefined}
               aria-label={words}
               title={words}
-              onClick={() => live.act(deed)}
+              onClick={() => live.act(userAction)}
             >
               {sign}
             </button>
@@ -164,7 +166,7 @@ export function Machines({ live, chosen }: ControlProps) {
           aria-disabled={outages.length === 0}
           onClick={() => outages.length > 0 && live.act({ kind: "repair" })}
         >
-          {page.say("deed-repair")}
+          {page.say("user-action-repair")}
         </button>
       </h2>
       <div class="live-switches">
@@ -184,12 +186,12 @@ export function Machines({ live, chosen }: ControlProps) {
               session.requests === undefined &&
               row(page.say("playground-read-from"), nodes, (from) => [{ kind: "read", key, from }, `${key} ?`])}
             {row(page.say("playground-power"), all, (host) => {
-              const deed = powerDeed(outages, host);
-              if (deed.kind === "wake") return [deed, page.say("playground-is-suspended"), true];
+              const userAction = powerUserAction(outages, host);
+              if (userAction.kind === "wake") return [userAction, page.say("playground-is-suspended"), true];
               return [
-                deed,
-                page.say(deed.kind === "on" ? "playground-is-off" : "playground-is-on"),
-                deed.kind === "on",
+                userAction,
+                page.say(userAction.kind === "on" ? "playground-is-off" : "playground-is-on"),
+                userAction.kind === "on",
               ];
             })}
             {isFreePlay &&
@@ -204,14 +206,14 @@ export function Machines({ live, chosen }: ControlProps) {
               )}
             {linked.length > 1 &&
               row(page.say("playground-network"), all, (host) => {
-                const deed = networkDeed(outages, host, linked);
-                const isCut = deed.kind === "rejoin";
-                return [deed, page.say(isCut ? "playground-is-cut" : "playground-is-linked"), isCut];
+                const userAction = networkUserAction(outages, host, linked);
+                const isCut = userAction.kind === "rejoin";
+                return [userAction, page.say(isCut ? "playground-is-cut" : "playground-is-linked"), isCut];
               })}
             {canSuspend &&
               row(
                 page.say("playground-suspend"),
-                nodes.filter((host) => powerDeed(outages, host).kind !== "on"),
+                nodes.filter((host) => powerUserAction(outages, host).kind !== "on"),
                 (host) =>
                   openOutage(outages, host) === undefined
                     ? [{ kind: "suspend", host }, "❚❚"]
@@ -238,13 +240,13 @@ export function LinkChoice({ live }: { readonly live: LiveRun }) {
   const other = useSignal(linked[1] ?? "");
   if (linked.length < 2) return null;
   const isLink = host.value !== other.value;
-  const deed = linkDeed(outagesNow(live), host.value, other.value);
+  const userAction = linkUserAction(outagesNow(live), host.value, other.value);
   return (
     <div class="live-buttons">
       <Choice label={page.say("playground-one-end")} chosen={host} options={linked} />
       <Choice label={page.say("playground-other-end")} chosen={other} options={linked} />
-      <button type="button" aria-disabled={!isLink} onClick={() => isLink && live.act(deed)}>
-        {page.say(deed.kind === "cut" ? "playground-cut" : "playground-heal")}
+      <button type="button" aria-disabled={!isLink} onClick={() => isLink && live.act(userAction)}>
+        {page.say(userAction.kind === "cut" ? "playground-cut" : "playground-heal")}
       </button>
     </div>
   );

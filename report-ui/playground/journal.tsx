@@ -4,7 +4,7 @@ import type { MessageId } from "../../messages/english.ts";
 import { countUpTo } from "../../explain/facts/history.ts";
 import { isEvent, eventField } from "../../runs/events.ts";
 import { usePage, type Page } from "../shell/page.ts";
-import { deedWords } from "./controls.tsx";
+import { userActionWords } from "./controls.tsx";
 import type { LiveRun } from "./live-run.ts";
 import { reasonOf } from "./reasons.ts";
 import type { ReaderRequest } from "./results.ts";
@@ -17,7 +17,7 @@ const MAX_LINES = 40;
 /** An act in words, and what came of it. */
 interface Line {
   readonly act: Act;
-  readonly deed: string;
+  readonly userAction: string;
   readonly result?: Result;
 }
 
@@ -43,30 +43,35 @@ function useLines(live: LiveRun): Line[] {
     (act) => [act, "key" in act ? requests++ : act.kind === "operate" ? ++operators : 0] as const,
   );
   const lines = numbered.slice(-MAX_LINES).map(([act, number]): Line => {
-    const deed = deedWords(act, page);
+    const userAction = userActionWords(act, page);
     if ("key" in act) {
       const request = results?.requests[number];
       const written =
         act.kind === "write" &&
         request !== undefined &&
         page.say("playground-write", { key: act.key, value: request.value ?? "" });
-      return { act, deed: written || deed, result: answerOf(request, shown, page) };
+      return { act, userAction: written || userAction, result: answerOf(request, shown, page) };
     }
-    if (act.kind === "drop") return { act, deed, result: { text: page.say("playground-dropped"), look: "faint" } };
-    if (act.kind !== "operate") return { act, deed };
+    if (act.kind === "drop")
+      return { act, userAction, result: { text: page.say("playground-dropped"), look: "faint" } };
+    if (act.kind !== "operate") return { act, userAction };
     const reply = results?.replies.get(`operator-${number}`);
     if (reply === undefined || reply.index > shown)
-      return { act, deed, result: { text: page.say("playground-under-way"), look: "faint" } };
+      return { act, userAction, result: { text: page.say("playground-under-way"), look: "faint" } };
     if (!isEvent(reply.data, "operator-done"))
       return {
         act,
-        deed,
+        userAction,
         result: { text: page.words(reasonOf(String(eventField(reply.data, "code")))), look: "warn" },
       };
     const began = (live.take.peek()?.faultsFrom ?? 0) + act.at;
     if (act.action === "flush" && results?.hasFlushed(act.host, began, reply.time) === false)
-      return { act, deed, result: { text: page.say("playground-nothing-flushed"), look: "warn" } };
-    return { act, deed, result: { text: page.say(doneId(act.action, live.session.peek().design)), look: "faint" } };
+      return { act, userAction, result: { text: page.say("playground-nothing-flushed"), look: "warn" } };
+    return {
+      act,
+      userAction,
+      result: { text: page.say(doneId(act.action, live.session.peek().design)), look: "faint" },
+    };
   });
   return lines.reverse();
 }
@@ -100,10 +105,10 @@ function answerOf(request: ReaderRequest | undefined, shown: number, page: Page)
     : { text: page.say(`playground-stale-${found}`, params), look: "is-stale" };
 }
 
-function LineView({ line: { deed, result } }: { readonly line: Line }) {
+function LineView({ line: { userAction, result } }: { readonly line: Line }) {
   return (
     <span>
-      <b>{deed}</b> {result !== undefined && <span class={result.look}>{result.text}</span>}
+      <b>{userAction}</b> {result !== undefined && <span class={result.look}>{result.text}</span>}
     </span>
   );
 }

@@ -13,14 +13,14 @@ import { planOfSession } from "./session-plan.ts";
 import { isRequest, type Act, type Session } from "./session.ts";
 
 /** How long a judged run goes on after the last act. This is ample time to answer a request or finish an election. */
-const AFTERMATH: Duration = 5 * SECOND;
+const SETTLING_TIME: Duration = 5 * SECOND;
 
 /** The earlier parts of sessions that have lost nothing. Each act of the reader would otherwise repeat all their runs. */
 const cleared = new Set<string>();
 
 /** Returns the plan by which a session is judged. */
 export function planToJudge(session: Session): Plan {
-  return planOfSession({ ...session, until: Math.max(session.until, (session.acts.at(-1)?.at ?? 0) + AFTERMATH) });
+  return planOfSession({ ...session, until: Math.max(session.until, (session.acts.at(-1)?.at ?? 0) + SETTLING_TIME) });
 }
 
 /** Returns the outcome of one run: that of the session, or of an earlier part if a later write has hidden a loss. */
@@ -89,5 +89,5 @@ function listOverwrites(
 function partBefore(session: Session, write: Act, answered: Duration): Session {
   const acts = session.acts.filter((act) => act.at < (isRequest(act) ? write.at : answered));
   const next = session.acts.find((act) => !isRequest(act) && act.at >= answered);
-  return { ...session, acts, until: Math.min(answered + AFTERMATH, next?.at ?? Infinity) };
+  return { ...session, acts, until: Math.min(answered + SETTLING_TIME, next?.at ?? Infinity) };
 }

@@ -6,7 +6,7 @@ import { addNews, emptyRun } from "../../explain/picture/run-news.ts";
 import type { LiveEngine } from "../engine-room/engine.ts";
 import type { Stretch, StretchRequest } from "../engine-room/messages.ts";
 import { Results } from "./results.ts";
-import { startOf, USER, USER_PATIENCE } from "./session-plan.ts";
+import { startOf, USER, USER_TIMEOUT } from "./session-plan.ts";
 import {
   isPayment,
   isRequest,
@@ -15,7 +15,7 @@ import {
   MAX_UNTIL,
   PAID,
   untilAfter,
-  type Deed,
+  type UserAction,
   type Session,
 } from "./session.ts";
 
@@ -107,18 +107,19 @@ export class LiveRun {
    * messages travel, so a request or an operator's step first waits for the answer to the previous one. A fault does not
    * wait, and only payments wait during a pause, so that the user can still interrupt a request.
    */
-  act(deed: Deed): void {
+  act(userAction: UserAction): void {
     // The clock stands still while the cluster starts. Space out the actions from that period, or they would all happen
     // at once and could be reordered.
     if (this.take.peek() === undefined && this.hasActed) this.skip(BETWEEN_EARLY_ACTS);
     this.hasActed = true;
-    const waits = isPayment(deed) || (this.playing.peek() && (isRequest(deed) || isOperatorStep(deed)));
+    const waits =
+      isPayment(userAction) || (this.playing.peek() && (isRequest(userAction) || isOperatorStep(userAction)));
     this.wish(async () => {
       if (this.isOver.peek()) return;
-      if (waits && !this.isInPast.peek()) await this.runUntilAnswered(deed);
+      if (waits && !this.isInPast.peek()) await this.runUntilAnswered(userAction);
       const at = (this.isInPast.peek() ? this.now.peek() : this.reached.peek()) + 1;
       const session = this.session.peek();
-      const acts = [...session.acts.slice(0, this.done.peek()), { ...deed, at }];
+      const acts = [...session.acts.slice(0, this.done.peek()), { ...userAction, at }];
       this.session.value = { ...session, acts, until: untilAfter(at) };
       await (at > this.reached.peek() ? this.run(at, undefined, at) : this.runFromStart(at));
     });
@@ -230,11 +231,11 @@ export class LiveRun {
     return this.reached.peek() < Math.min(this.now.peek() + lead, END) && beats < AHEAD.beats;
   }
 
-  private async runUntilAnswered(next: Deed): Promise<void> {
+  private async runUntilAnswered(next: UserAction): Promise<void> {
     const last = this.acts.peek().at(-1);
     if (last === undefined || (isRequest(next) && last.kind === "operate" && ONLINE_STEPS.has(last.action))) return;
     // A payment waits until the last one has timed out, or it would lose its answers together with that one.
-    const limit = Math.min(last.at + (isPayment(last) ? USER_PATIENCE + WAITING.step : WAITING.limit), END);
+    const limit = Math.min(last.at + (isPayment(last) ? USER_TIMEOUT + WAITING.step : WAITING.limit), END);
     while (this.isLastActOpen() && this.reached.peek() < limit && this.canRun) {
       await this.run(Math.min(this.reached.peek() + WAITING.step, limit));
     }
@@ -333,7 +334,7 @@ export class LiveRun {
   }
 }
 
-function isOperatorStep({ kind }: Deed): boolean {
+function isOperatorStep({ kind }: UserAction): boolean {
   return kind === "operate";
 }
 

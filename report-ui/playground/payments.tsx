@@ -1,7 +1,7 @@
 import { useComputed } from "@preact/signals";
 import { readRaftChecks } from "../../explain/picture/raft-checks.ts";
 import { usePage } from "../shell/page.ts";
-import { actsSoFar, deedWords } from "./controls.tsx";
+import { actsSoFar, userActionWords } from "./controls.tsx";
 import type { LiveRun } from "./live-run.ts";
 import { isPayment, PAID, PAYMENTS } from "./session.ts";
 
@@ -20,7 +20,7 @@ export function PaymentButtons({ live }: { readonly live: LiveRun }) {
           disabled={kind !== "pay" && !hasPaid}
           onClick={() => live.act({ kind, key: PAID })}
         >
-          {deedWords({ kind, key: PAID }, page)}
+          {userActionWords({ kind, key: PAID }, page)}
         </button>
       ))}
     </div>

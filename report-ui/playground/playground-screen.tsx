@@ -370,7 +370,7 @@ function useOutcome(live: LiveRun): JudgedSession | undefined {
     let isRunning = false;
     const timer = setInterval(() => {
       const session = live.session.peek();
-      // Wait until the user pauses between actions, so that judging does not take processor time from the animation.
+      // Wait until the user pauses between actions, so that judging does not take CPU time from the animation.
       const isAtRest = session.acts === seen;
       seen = session.acts;
       if (!isAtRest || isRunning || live.isBehind.peek() || !isWorthJudging(session, asked)) return;

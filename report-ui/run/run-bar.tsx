@@ -200,7 +200,7 @@ function PlannedFaults({ faults }: { readonly faults: readonly FaultReport[] }) 
       <ul>
         {inOrder.map((fault, place) => (
           <li key={place} class={`fate-${fault.fate}`}>
-            <b>{describeFault(fault.planned, page.language.value)}</b> <Strike fault={fault} />{" "}
+            <b>{describeFault(fault.planned, page.language.value)}</b> <Injection fault={fault} />{" "}
             <span class="fate">{page.say(`fate-${fault.fate}`)}</span>
           </li>
         ))}
@@ -209,12 +209,12 @@ function PlannedFaults({ faults }: { readonly faults: readonly FaultReport[] }) 
   );
 }
 
-function Strike({ fault: { strike } }: { readonly fault: FaultReport }) {
+function Injection({ fault: { injection } }: { readonly fault: FaultReport }) {
   const page = usePage();
-  if (strike === undefined || strike.hosts.length === 0) return null;
-  const { hosts, from } = strike;
+  if (injection === undefined || injection.hosts.length === 0) return null;
+  const { hosts, from } = injection;
   return (
-    <span class="figures">{page.say("faults-strike", { hosts: hosts.join(", "), time: formatMoment(from) })}</span>
+    <span class="figures">{page.say("faults-injection", { hosts: hosts.join(", "), time: formatMoment(from) })}</span>
   );
 }
 

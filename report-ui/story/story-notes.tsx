@@ -56,7 +56,7 @@ export function StoryNotes({
           </p>
         </>
       )}
-      {story === undefined && <CalmNote view={view} />}
+      {story === undefined && <FaultFreeNote view={view} />}
       {finding === undefined && (
         <details class="fold">
           <summary>{page.say("told-checked")}</summary>
@@ -70,7 +70,7 @@ export function StoryNotes({
               </li>
             ))}
           </ul>
-          {story !== undefined && <CalmNote view={view} />}
+          {story !== undefined && <FaultFreeNote view={view} />}
         </details>
       )}
       <div class="story-actions">
@@ -90,7 +90,7 @@ export function StoryNotes({
 const STEPS = ["operator-done", "operator-step"] as const;
 
 /** Says what clients noticed of a run without a violation. Each statement leads to the moment that shows it. */
-function CalmNote({ view }: { readonly view: RunView }) {
+function FaultFreeNote({ view }: { readonly view: RunView }) {
   const { outage, oldest } = view.source.summary ?? {};
   const steps = view.records.filter(({ data }) => isEvent(data, ...STEPS) && data.step !== "waits");
   const outageAt = outage === undefined ? undefined : view.records.findIndex(({ time }) => time >= outage.from);

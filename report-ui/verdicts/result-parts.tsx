@@ -17,7 +17,7 @@ export function Command({ line }: { readonly line: string }) {
   );
 }
 
-/** Lists the promises that were judged, the operations that succeeded and the faults that struck. */
+/** Lists the promises that were judged, the operations that succeeded and the faults that were injected. */
 export function Checked({ counts }: { readonly counts: TestedCounts }) {
   return testedLines(counts, usePage().language.value).map(({ title, count, text }) => (
     <p key={title} class="result-checked">

@@ -3,14 +3,14 @@
 import * as v from "valibot";
 import { MILLISECOND, type Duration } from "../../host/time.ts";
 import { natural } from "../../runs/plans/basic-schemas.ts";
-import type { StrikeReport } from "../../runs/faults/fault-report.ts";
+import type { InjectionReport } from "../../runs/faults/fault-report.ts";
 import { findLostWrites } from "../../runs/judge/durability/healed-cluster.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { RunReport } from "../../runs/run.ts";
 import { HAZARDS } from "../../scenarios/hazards/all.ts";
 import { TIMERS } from "../../scenarios/hazards/column.ts";
 
-/** The hazards in which the primary is lost. Their last fault strikes it, and the earlier ones take its replicas. */
+/** The hazards in which the primary is lost. Their last fault hits it, and the earlier ones take its replicas. */
 export const PRIMARY_HAZARDS = HAZARDS.filter(({ reads }) => reads === "primary");
 
 /** How long before the loss of the primary the record begins. The first replica drops out within this time. */
@@ -32,7 +32,7 @@ const times = v.array(natural);
 
 export const lastWritesSchema = v.strictObject({
   seed: natural,
-  /** When the faults struck that took the replicas away. */
+  /** When the faults hit that took the replicas away. */
   faults: times,
   /** When the writes of each fate were sent. */
   sent: v.strictObject({ kept: times, lost: times, waiting: times, refused: times, unchecked: times }),
@@ -49,8 +49,8 @@ export type LastWrites = v.InferOutput<typeof lastWritesSchema>;
 /** Returns undefined for other scenarios, and for a run that was not measured or did not lose its primary. */
 export function recordLastWrites(scenario: string, seed: number, run: RunReport): LastWrites | undefined {
   if (!PRIMARY_HAZARDS.some(({ column }) => column.name === scenario) || run.metrics.length === 0) return undefined;
-  const strikes = run.faults.map(({ strike }) => strike);
-  const loss = strikes.pop();
+  const injections = run.faults.map(({ injection }) => injection);
+  const loss = injections.pop();
   if (loss === undefined) return undefined;
   const writes = run.operations.filter(({ by, readOnly }) => by === "client" && !readOnly);
   const fateOf = judgeWrites(run, loss);
@@ -60,10 +60,12 @@ export function recordLastWrites(scenario: string, seed: number, run: RunReport)
     if (before > 0 && before <= RECORDED_SPAN) sent[fateOf(write)].push(before);
   }
   // If the first fault found no replica, the second one cut the primary off from nobody.
-  const earlier = run.faults[0]?.planned.on.role === "replica" && strikes[0] !== undefined ? strikes : [];
+  const earlier = run.faults[0]?.planned.on.role === "replica" && injections[0] !== undefined ? injections : [];
   return {
     seed,
-    faults: earlier.flatMap((strike) => (strike && strike.from <= loss.from ? [loss.from - strike.from] : [])),
+    faults: earlier.flatMap((injection) =>
+      injection && injection.from <= loss.from ? [loss.from - injection.from] : [],
+    ),
     sent,
     lost: countLost(run),
     ...(countLost(run) !== 0 && needsSecondFailure(run, loss) && { needsSecondFailure: true }),
@@ -104,9 +106,9 @@ function countLost({ data, operations }: RunReport): LastWrites["lost"] {
  * Whether the primary acknowledged no write for a while after its last replica had failed, and all lost writes came
  * after that while. A design that does not wait for replicas loses its last writes in any failover.
  */
-function needsSecondFailure(run: RunReport, loss: StrikeReport): boolean {
+function needsSecondFailure(run: RunReport, loss: InjectionReport): boolean {
   const alone = Math.max(
-    ...run.faults.map(({ strike }) => (strike && strike.from < loss.from ? strike.from : -Infinity)),
+    ...run.faults.map(({ injection }) => (injection && injection.from < loss.from ? injection.from : -Infinity)),
   );
   const lost = findLostWrites(run.operations, run.healedAt);
   const firstAlone = run.operations
@@ -116,7 +118,7 @@ function needsSecondFailure(run: RunReport, loss: StrikeReport): boolean {
   return lost.every(({ completed }) => completed >= firstAlone);
 }
 
-function judgeWrites(run: RunReport, loss: StrikeReport): (write: RecordedOperation) => WriteFate {
+function judgeWrites(run: RunReport, loss: InjectionReport): (write: RecordedOperation) => WriteFate {
   const lost = countLost(run);
   const missing = lost === null || lost === 0 ? [] : findLostWrites(run.operations, run.healedAt);
   const finalReads = run.operations.filter(isFinalRead);
@@ -134,7 +136,7 @@ function judgeWrites(run: RunReport, loss: StrikeReport): (write: RecordedOperat
 function judgeResumption(
   { data, metrics }: RunReport,
   writes: readonly RecordedOperation[],
-  { from, to }: StrikeReport,
+  { from, to }: InjectionReport,
 ): LastWrites["resumed"] {
   if (!writes.some(({ outcome, invoked, completed }) => outcome === "ok" && invoked > from && completed < to))
     return "no";

@@ -100,7 +100,7 @@ export function answerText(choice: Choice, language: Language, nameOf: NameOf = 
 function becauseText(chosen: Candidate, choice: Choice, language: Language, nameOf: NameOf): string {
   const id = findTie(choice) === undefined ? "choice-because" : "choice-because-tie";
   const simplest = say(language, doubtsOf(chosen).length > 0 ? `${id}-unsure` : id);
-  const flaw = choice.standings.find(({ candidate }) => candidate === chosen)?.flawOfUsualCopies;
+  const flaw = choice.standings.find(({ candidate }) => candidate === chosen)?.flawOfDefaultCopies;
   const { copies } = choice.system.machines;
   const because =
     flaw === undefined

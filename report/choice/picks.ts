@@ -93,7 +93,7 @@ export function withNeeds(measurements: Measurements, needs: Partial<System["nee
 
 /** The words of a pick, each short enough for a part of a line. */
 export interface PickText {
-  /** "If a person may fail over". */
+  /** "If an operator may fail over". */
   readonly condition: string;
   readonly design: string;
   /** Undefined if the design has no named mode. */
@@ -105,7 +105,7 @@ export interface PickText {
   readonly measuredLoss: string | undefined;
   /** The outage after the primary's machine is lost, as in the table of hazards. */
   readonly outage: string;
-  /** Undefined unless the loss of a replica also stops the writes until a person acts or the replica is repaired. */
+  /** Undefined unless the loss of a replica also stops the writes until an operator acts or the replica is repaired. */
   readonly replicaOutage: string | undefined;
   /** The throughput as a multiple of that of one Raft group, such as "7.3". Only the pick "scale" has it. */
   readonly throughputRatio: string | undefined;
@@ -140,7 +140,7 @@ export function lossText(candidate: Candidate, language: Language): string {
   return say(language, mayBeDelayed ? "pick-bounded-loss-unless-delayed" : "pick-bounded-loss", { time });
 }
 
-/** The measurements strike one machine at a time, so only the runs of the hazards can show this. */
+/** The measurements hit one machine at a time, so only the runs of the hazards can show this. */
 function losesInSecondFailure({ topology: { id } }: Candidate): boolean {
   return RECORDED_ENTRIES.some(({ topology, lastWrites }) => topology === id && lastWrites?.needsSecondFailure);
 }
@@ -169,7 +169,7 @@ function replicaOutageText(
   { chosen: { topology }, measurements }: ConditionalPick,
   language: Language,
 ): string | undefined {
-  // An outage rests on an assumed time only if the runs had to wait for a person or for a repair.
+  // An outage rests on an assumed time only if the runs had to wait for an operator or for a repair.
   if (figureOf(rtoOf("replica"), topology, measurements)?.assumes === undefined) return undefined;
   return say(language, replicasOf(topology, measurements.system) === 1 ? "pick-needs-standby" : "pick-needs-replica");
 }

@@ -6,7 +6,7 @@ import { slowestOf } from "../../evaluation/choice/sites/latency.ts";
 import { newSiteDistanceOf, type SiteChange } from "../../evaluation/choice/sites/site-changes.ts";
 import type { LossFigures, SiteFigures, SiteSource } from "../../evaluation/choice/sites/site-figures.ts";
 import type { Candidate } from "../../evaluation/choice/judgements.ts";
-import { aftermathOfLeader } from "../../evaluation/choice/sites/losses.ts";
+import { impactOfLeader } from "../../evaluation/choice/sites/losses.ts";
 import { movesLeaders, nodesOf } from "../../evaluation/deployment.ts";
 import { figureOf } from "../../evaluation/figures/figures.ts";
 import type { Measurements } from "../../evaluation/saved/measurements.ts";
@@ -61,7 +61,7 @@ export function sitesText(advice: SiteAdvice, language: Language, nameOf: NameOf
       ...labelled("local-reads", describeLocalReads(advice, language, nameOf)),
       ...labelled("members", shown === undefined ? [] : describeMembers(shown, design, language)),
       ...labelled("machine-loss", shown === undefined ? [] : describeMachineLoss(shown, advice.measurements, language)),
-      ...labelled("site-loss", describeHindrances(bySite.losses, language)),
+      ...labelled("site-loss", describeBlockers(bySite.losses, language)),
     ],
     clients: tabulateClients(bySite, choice.system, design, language),
     losses: tabulateLosses(bySite, design, language),
@@ -145,7 +145,7 @@ function describeMachineLoss(
   const outage = figureOf("writes-back", topology, measurements);
   if (outage === undefined) return [];
   const time = (value: Duration): string => roundValue(value, "ns", language);
-  const { service, loses } = aftermathOfLeader(topology, system);
+  const { service, loses } = impactOfLeader(topology, system);
   const served = service?.sites.filter(({ share }) => share > 0) ?? [];
   const sentences = [
     say(language, "sites-machine-loss", {
@@ -165,11 +165,11 @@ function describeMachineLoss(
 }
 
 /** Explains the losses that are worse than a failover, each kind once. */
-function describeHindrances(losses: readonly LossFigures[], language: Language): string[] {
-  const kinds = new Set(losses.flatMap(({ hindrance }) => hindrance ?? []));
+function describeBlockers(losses: readonly LossFigures[], language: Language): string[] {
+  const kinds = new Set(losses.flatMap(({ blocker }) => blocker ?? []));
   return [...kinds].map((kind) => {
-    const names = losses.filter(({ hindrance }) => hindrance === kind).map(({ sites }) => listOf(sites, language));
-    return say(language, `sites-hindrance-${kind}`, { sites: names.join(say(language, "sites-or")) });
+    const names = losses.filter(({ blocker }) => blocker === kind).map(({ sites }) => listOf(sites, language));
+    return say(language, `sites-blocker-${kind}`, { sites: names.join(say(language, "sites-or")) });
   });
 }
 

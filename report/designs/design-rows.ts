@@ -1,5 +1,5 @@
 import { durabilityOf } from "../../evaluation/choice/guarantees.ts";
-import { canStrike, exposureOf } from "../../evaluation/deployment.ts";
+import { canInject, exposureOf } from "../../evaluation/deployment.ts";
 import {
   DEFINITIONS,
   FIGURE_IDS,
@@ -90,8 +90,8 @@ function rowOf(
     ids.map((id) => [id, figureOf(id, topology, measurements) ?? gapOf(id, topology, measurements)]),
   );
   if (isRealProgram) for (const id of ids) if (id !== "writes-back") cells.set(id, "inapplicable");
-  for (const kind of FAILURE_KINDS) if (!canStrike(kind, topology, system)) cells.set(rtoOf(kind), "inapplicable");
-  if (!canStrike("replica", topology, system)) for (const id of FIGURE_GROUPS.replicas) cells.set(id, "inapplicable");
+  for (const kind of FAILURE_KINDS) if (!canInject(kind, topology, system)) cells.set(rtoOf(kind), "inapplicable");
+  if (!canInject("replica", topology, system)) for (const id of FIGURE_GROUPS.replicas) cells.set(id, "inapplicable");
   for (const [rate, latencies] of Object.entries(LATENCIES)) {
     const carried = cells.get(rate as FigureId);
     if (typeof carried !== "object" || carried.value >= system.load.rate) continue;

@@ -13,7 +13,7 @@ import type { FaultReport } from "../../runs/faults/fault-report.ts";
 import { VERIFIER } from "../../runs/plans/machine-names.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
-import { listReignBars, listSides, type PartitionSide, type ReignBar } from "./cluster-bars.ts";
+import { listLeadershipBars, listSides, type PartitionSide, type LeadershipBar } from "./cluster-bars.ts";
 
 /** With more operations of clients, the steps are a small part of the run, and a plot shows where they are. */
 const MAX_OPERATIONS = 30;
@@ -50,16 +50,16 @@ export function layOutCase(
   const callers = [...used].filter((lane) => !machines.nodes.includes(lane) && !machines.disks.includes(lane));
   const clients = callers.toSorted((a, b) => Number(a === VERIFIER) - Number(b === VERIFIER));
   const lanes = [...clients, ...machines.nodes, ...machines.disks];
-  const reigns = story.isOfCluster === true ? listReignBars(records, rows) : [];
-  const showsPrimary = machines.nodes.length > 1 && reigns.length === 0;
+  const leaderships = story.isOfCluster === true ? listLeadershipBars(records, rows) : [];
+  const showsPrimary = machines.nodes.length > 1 && leaderships.length === 0;
   const bars = whole.bars
     .filter(({ host, kind }) => lanes.includes(host) && (kind !== "primary" || showsPrimary))
-    .map((bar): ReignBar => ({
+    .map((bar): LeadershipBar => ({
       ...bar,
       start: positionOf(rows, bar.first),
       end: positionOf(rows, bar.last ?? Infinity),
     }))
-    .concat(reigns)
+    .concat(leaderships)
     .filter(({ start, end }) => start < end);
   const labelled = [...rows.map(({ record }) => record), ...arrows.map(({ sent }) => sent)];
   const labelsIn = (language: Language) => ({

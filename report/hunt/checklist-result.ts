@@ -23,7 +23,7 @@ export interface ChecklistResult {
   /** The number of runs with which a hunt from the same seed reaches the last item. */
   readonly runsNeeded: number;
   /**
-   * Present if a finding or an interruption ended the hunt before it had surveyed the disk calls. The items for those are
+   * Present if a finding or an interruption ended the hunt before it had profiled the disk calls. The items for those are
    * then missing, and more runs are needed.
    */
   readonly isPartial?: true;

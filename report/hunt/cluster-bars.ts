@@ -1,6 +1,6 @@
 /** What the lanes of a cluster show besides its steps: who leads in which epoch, and the sides of each partition. */
 import type { Machines } from "../../explain/facts/machines.ts";
-import { listReigns } from "../../explain/facts/reigns.ts";
+import { listLeaderships } from "../../explain/facts/leaderships.ts";
 import type { StoryRecord } from "../../explain/facts/events.ts";
 import { positionOf } from "../../explain/timeline/row-position.ts";
 import type { EventRow, LifetimeBar, RowPosition } from "../../explain/timeline/sequence.ts";
@@ -9,7 +9,7 @@ import { cutsLink, partitionRules } from "../../runs/faults/network-faults.ts";
 import { countUntil } from "../../runs/judge/operation-trace.ts";
 import type { TraceRecord } from "../../sim/trace.ts";
 
-export interface ReignBar extends LifetimeBar {
+export interface LeadershipBar extends LifetimeBar {
   readonly epoch?: number | undefined;
 }
 
@@ -23,8 +23,8 @@ export interface PartitionSide {
 }
 
 /** Returns a bar for each time in which a server led; none if its adapter reports no leaders. */
-export function listReignBars(records: readonly TraceRecord[], rows: readonly EventRow[]): ReignBar[] {
-  return listReigns(records as readonly StoryRecord[]).map(({ host, epoch, begin, end }) => ({
+export function listLeadershipBars(records: readonly TraceRecord[], rows: readonly EventRow[]): LeadershipBar[] {
+  return listLeaderships(records as readonly StoryRecord[]).map(({ host, epoch, begin, end }) => ({
     kind: "primary",
     host,
     epoch,
@@ -46,12 +46,12 @@ export function listSides(
     const own = rows.findIndex((row) => row.time === time && records[row.record]?.data["fault"] === "partition");
     return own >= 0 ? own : positionOf(rows, countUntil(records, time - 1));
   };
-  return faults.flatMap(({ planned: { fault }, strike }) => {
-    if (fault.kind !== "partition" || strike === undefined) return [];
-    const rules = partitionRules(fault.shape, strike.hosts, { servers: nodes, clients });
+  return faults.flatMap(({ planned: { fault }, injection }) => {
+    if (fault.kind !== "partition" || injection === undefined) return [];
+    const rules = partitionRules(fault.shape, injection.hosts, { servers: nodes, clients });
     const listUnreachable = (host: string): string =>
       nodes.filter((other) => other !== host && (cutsLink(rules, host, other) || cutsLink(rules, other, host))).join();
-    const [start, end] = [rowAt(strike.from), strike.to === Infinity ? rows.length - 0.5 : rowAt(strike.to)];
+    const [start, end] = [rowAt(injection.from), injection.to === Infinity ? rows.length - 0.5 : rowAt(injection.to)];
     return [...new Set(nodes.map(listUnreachable))]
       .filter((others) => others !== "" && start < end)
       .map((others) => nodes.filter((host) => listUnreachable(host) === others))

@@ -74,8 +74,10 @@ export function overviewOf({ recording, plan, faults, time: end }: RunOutcome): 
         outcome,
       })),
     faults: faults
-      .flatMap(({ planned, fate, strike }) =>
-        fate === "fired" && strike ? { name: planned.fault.kind, from: strike.from, to: Math.min(strike.to, end) } : [],
+      .flatMap(({ planned, fate, injection }) =>
+        fate === "fired" && injection
+          ? { name: planned.fault.kind, from: injection.from, to: Math.min(injection.to, end) }
+          : [],
       )
       .sort((one, other) => one.from - other.from),
     log: kept,

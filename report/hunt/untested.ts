@@ -116,9 +116,9 @@ function findChecks({ counts, scenarios }: EndedHunt, language: Language): Named
 
 function findFaults({ counts, tolerated }: EndedHunt, language: Language): Named[] {
   const { faults, tested = NOTHING_TESTED } = counts;
-  const struck = new Set(faults.filter(({ fired }) => fired > 0).map((fault) => fault.class));
-  const misses = missesByClass(tested.missedFaults).filter((miss) => !struck.has(miss.class));
-  const planned = new Set([...struck, ...misses.map((miss) => miss.class)]);
+  const injected = new Set(faults.filter(({ fired }) => fired > 0).map((fault) => fault.class));
+  const misses = missesByClass(tested.missedFaults).filter((miss) => !injected.has(miss.class));
+  const planned = new Set([...injected, ...misses.map((miss) => miss.class)]);
   // A reader takes these failures for tested, so they are named even if no plan had them.
   const upgrade = { name: "upgrade", kinds: ["upgrade"] } as const;
   const expected = [...(tested.builds === undefined ? [] : [upgrade]), ...listMainFailures(tested)];

@@ -40,13 +40,13 @@ export async function runAfterEnd(
     (error: unknown) => thrown.push({ host: VERIFIER, task: "main", error, time: kernel.now, event: kernel.event }),
   );
   const { event: events, now } = kernel;
-  const usualLimit = events + Math.max(events, MIN_EVENTS);
-  const maxEvents = Math.max(usualLimit, events + Math.ceil((MARGIN * events * duration) / now));
+  const defaultLimit = events + Math.max(events, MIN_EVENTS);
+  const maxEvents = Math.max(defaultLimit, events + Math.ceil((MARGIN * events * duration) / now));
   const until = (): boolean => {
     // The design's code runs again, so a watchdog must follow it again.
     onEvent?.(kernel.event);
     cluster.stepped(kernel.current);
-    return isComplete || thrown.length > 0 || (kernel.event >= usualLimit && kernel.now >= now + MARGIN * duration);
+    return isComplete || thrown.length > 0 || (kernel.event >= defaultLimit && kernel.now >= now + MARGIN * duration);
   };
   const result = await simulation.run({ drain, until, maxEvents });
   onEnd?.([]);

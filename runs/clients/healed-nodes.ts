@@ -16,8 +16,8 @@ export function listAwaited(
   faults: readonly FaultReport[],
 ): string[] {
   if (excusesStall(excuseOf(faults, topology.faultModel))) return [];
-  const damaged = faults.flatMap(({ planned, strike, fate }) =>
-    fate === "fired" && definitionOf(planned.fault.kind).damage !== undefined ? (strike?.hosts ?? []) : [],
+  const damaged = faults.flatMap(({ planned, injection, fate }) =>
+    fate === "fired" && definitionOf(planned.fault.kind).damage !== undefined ? (injection?.hosts ?? []) : [],
   );
   return core.filter((node) => machines.get(node)?.running === true && !damaged.includes(node));
 }

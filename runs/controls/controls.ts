@@ -41,7 +41,7 @@ export async function tryControls(run: ControlledRun): Promise<LedgerRow[]> {
 
 async function tryLostWrite({ evidence, ledger, repeat }: ControlledRun): Promise<LedgerRow[]> {
   const isPromised = listBinding(OF_DATA, evidence).some(forbidsRollback);
-  const crashes = (evidence.strikes ?? []).filter(({ kind }) => definitionOf(kind).crash === true);
+  const crashes = (evidence.injections ?? []).filter(({ kind }) => definitionOf(kind).crash === true);
   if (!isPromised || crashes.length === 0 || isCaught(ledger, "lost-write")) return [];
   const at = Math.max(...crashes.map(({ from }) => from));
   const { findings, operations, failure } = await repeat(at);

@@ -87,9 +87,9 @@ function planFollowUp(run: SimulatedRun, hint: Hint, { failover, downtime }: Fol
 
 /** Keeps the faults that had been injected by a true time, and ends them just before it. */
 function cutFaults({ faults, world: { clock } }: SimulatedRun, time: number): PlannedFault[] {
-  return faults.flatMap(({ planned, strike }) => {
-    if (strike === undefined || strike.from >= time) return [];
-    return { ...planned, lasts: Math.min(planned.lasts, clock.convert(time) - 1 - clock.convert(strike.from)) };
+  return faults.flatMap(({ planned, injection }) => {
+    if (injection === undefined || injection.from >= time) return [];
+    return { ...planned, lasts: Math.min(planned.lasts, clock.convert(time) - 1 - clock.convert(injection.from)) };
   });
 }
 

@@ -17,12 +17,12 @@ const TYPICAL: Readonly<Record<Change, Duration>> = {
 /** Holds faults back until a client's write or a change of shards is under way. */
 export class ChangeWatch {
   private readonly world: TargetCluster;
-  private readonly strike: (planned: PlannedFault) => void;
+  private readonly inject: (planned: PlannedFault) => void;
   private readonly waiting = new Map<Change, PlannedFault[]>();
 
-  constructor(world: TargetCluster, strike: ChangeWatch["strike"]) {
+  constructor(world: TargetCluster, inject: ChangeWatch["inject"]) {
     this.world = world;
-    this.strike = strike;
+    this.inject = inject;
   }
 
   add(planned: PlannedFault, change: Change): void {
@@ -39,7 +39,7 @@ export class ChangeWatch {
     for (const planned of this.waiting.get(change)?.splice(0) ?? []) {
       // An operator begins at once, because some changes of shards take only milliseconds.
       const delay = planned.fault.kind === "operator" && change !== "write" ? 0 : planned.at % TYPICAL[change];
-      this.world.simulation.at(delay, () => this.strike(planned));
+      this.world.simulation.at(delay, () => this.inject(planned));
     }
   }
 }

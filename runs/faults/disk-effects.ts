@@ -4,7 +4,7 @@ import type { AnyDisk, Conditions } from "./conditions.ts";
 import { countedEffect, type Effect } from "./effect.ts";
 
 /** A disk and the host that it belongs to. */
-export interface StruckDisk {
+export interface FaultyDisk {
   readonly host: string;
   readonly disk: AnyDisk;
 }
@@ -12,11 +12,11 @@ export interface StruckDisk {
 /**
  * Makes some of a disk's calls fail until the fault ends.
  *
- * @param perMillion of a million calls that the fault can strike, the number that it does strike
- * @param limits the only calls to strike, and the most times to do so
+ * @param perMillion of a million calls that the fault can hit, the number that it does hit
+ * @param limits the only calls to hit, and the most times to do so
  */
 export function failCalls(
-  { host, disk }: StruckDisk,
+  { host, disk }: FaultyDisk,
   fault: DiskFault,
   perMillion: number,
   limits: { readonly calls?: readonly DiskCall[] | undefined; readonly times?: number | undefined } = {},
@@ -27,7 +27,7 @@ export function failCalls(
 }
 
 /** Leaves no free space on a disk until the fault ends. */
-export function fill({ host, disk }: StruckDisk, { capacity }: Conditions): Effect {
+export function fill({ host, disk }: FaultyDisk, { capacity }: Conditions): Effect {
   const { volume } = disk;
   return countedEffect(
     host,
@@ -37,7 +37,7 @@ export function fill({ host, disk }: StruckDisk, { capacity }: Conditions): Effe
 }
 
 /** Makes a disk several times slower until the fault ends. */
-export function slow({ host, disk }: StruckDisk, factor: number, { slowness }: Conditions): Effect {
+export function slow({ host, disk }: FaultyDisk, factor: number, { slowness }: Conditions): Effect {
   return countedEffect(
     host,
     () => disk.queue.operations,
@@ -46,7 +46,7 @@ export function slow({ host, disk }: StruckDisk, factor: number, { slowness }: C
 }
 
 /** Stops a disk from answering until the fault ends. */
-export function stall({ host, disk }: StruckDisk, { stalled }: Conditions): Effect {
+export function stall({ host, disk }: FaultyDisk, { stalled }: Conditions): Effect {
   return countedEffect(
     host,
     () => disk.gate.held,
@@ -55,7 +55,7 @@ export function stall({ host, disk }: StruckDisk, { stalled }: Conditions): Effe
 }
 
 /** Flips bits on a disk. They stay flipped. */
-export function rot({ host, disk }: StruckDisk, bits: number): Effect {
+export function rot({ host, disk }: FaultyDisk, bits: number): Effect {
   let flipped = 0;
   for (let bit = 0; bit < bits; bit++) if (disk.media.rot() !== undefined) flipped++;
   return { hosts: [host], fired: () => flipped > 0, end: () => undefined };

@@ -6,7 +6,7 @@ import type { Plan } from "../plans/plan.ts";
 import type { Fault, FaultSubject, PlannedFault } from "./fault.ts";
 import { definitionOf } from "./fault-table.ts";
 import { MOMENT_KINDS } from "./moment.ts";
-import { strikesDisks } from "./targets.ts";
+import { targetsDisks } from "./targets.ts";
 import { withTiming } from "./timing.ts";
 
 /** Which faults a plan may have. */
@@ -73,10 +73,10 @@ export function drawFaultOf(random: RandomStream, kind: DrawnKind): Fault {
   return { kind, ...Object.fromEntries(values) } as Fault;
 }
 
-/** Chooses the disk of a node that the disk faults among `faults` strike. */
+/** Chooses the disk of a node that the disk faults among `faults` hit. */
 export function aimAtMount(faults: readonly PlannedFault[], mount: "local" | "shared"): PlannedFault[] {
   return faults.map((planned) =>
-    strikesDisks(definitionOf(planned.fault.kind)) ? { ...planned, on: { ...planned.on, mount } } : planned,
+    targetsDisks(definitionOf(planned.fault.kind)) ? { ...planned, on: { ...planned.on, mount } } : planned,
   );
 }
 
@@ -92,7 +92,7 @@ export function keepDiskFull(planned: PlannedFault): PlannedFault {
 export const CHAOS_FAULTS: readonly DrawnKind[] = [...COMMON_AND_FOREIGN, "late-packets"];
 
 export interface ChaosOptions {
-  /** The number of steps of each client, and the longest pause before one. Faults strike while clients are busy. */
+  /** The number of steps of each client, and the longest pause before one. Faults hit while clients are busy. */
   readonly steps: number;
   readonly pause: Duration;
   /** The kinds of faults. Default {@link CHAOS_FAULTS}. */

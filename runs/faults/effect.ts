@@ -14,8 +14,8 @@ export interface Effect {
   readonly shutdown?: Shutdown;
   /** For a fault of the network: whether it lets nothing through on a link now. Has no side effects. */
   readonly blocks?: (from: string, to: string) => boolean;
-  /** For a fault of single messages: those that it has struck so far. */
-  readonly messages?: readonly StruckMessage[];
+  /** For a fault of single messages: those that it has hit so far. */
+  readonly messages?: readonly TargetMessage[];
 }
 
 /** One message and its fate. */
@@ -26,8 +26,8 @@ export interface SingleMessage extends MessageFate {
   readonly nth: number;
 }
 
-/** A message that a fault has struck, and how a fault of its own can strike it again. */
-export interface StruckMessage {
+/** A message that a fault has hit, and how a fault of its own can hit it again. */
+export interface TargetMessage {
   readonly message: string;
   /** The number of its packet in the trace. */
   readonly packet: number;

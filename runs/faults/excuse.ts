@@ -46,7 +46,7 @@ export function toleratesRestarts({ within }: FaultModel): boolean {
   return within.get("kill") === "any";
 }
 
-/** A fault that damages data through the calls that it strikes has done nothing if it struck none. */
+/** A fault that damages data through the calls that it hits has done nothing if it hit none. */
 function excusesAnything({ beyond, fate, planned }: FaultReport): boolean {
   return beyond && !(fate === "vain" && definitionOf(planned.fault.kind).damage === "possible");
 }

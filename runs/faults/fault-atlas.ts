@@ -8,7 +8,7 @@ import { isMinorityOf, minorityOf, type Electorate } from "./electorates.ts";
 import { definitionOf } from "./fault-table.ts";
 
 /**
- * Records which faults strike which hosts, and decides whether another one would stay within the fault model. A
+ * Records which faults hit which hosts, and decides whether another one would stay within the fault model. A
  * design's promises apply only to runs that its fault model allows. (The idea is from TigerBeetle's storage fault
  * atlas.)
  */
@@ -16,8 +16,8 @@ export class FaultAtlas {
   private readonly model: FaultModel;
   private readonly nodes: number;
   private readonly electorates: () => readonly Electorate[];
-  /** For each kind, how many faults strike each host now. */
-  private readonly struck = new Map<FaultKind, Map<string, number>>();
+  /** For each kind, how many faults hit each host now. */
+  private readonly injected = new Map<FaultKind, Map<string, number>>();
   /** Hosts that have ever suffered lasting damage. */
   private readonly damaged = new Set<string>();
   /** Hosts that count against every limit until they report that they have recovered. */
@@ -39,9 +39,9 @@ export class FaultAtlas {
   }
 
   /**
-   * Whether the fault model allows a fault to strike these hosts too.
+   * Whether the fault model allows a fault to hit these hosts too.
    *
-   * @param electorates fewer than half of each may be struck; default: the present ones
+   * @param electorates fewer than half of each may be hit; default: the present ones
    */
   allows(kind: FaultKind, hosts: readonly string[], electorates = this.electorates()): boolean {
     // What an operator does on purpose is not a fault.
@@ -52,7 +52,7 @@ export class FaultAtlas {
     const already =
       definitionOf(kind).damage !== undefined
         ? this.damaged
-        : new Set(this.struck.get(toleratedAs(kind))?.keys() ?? []);
+        : new Set(this.injected.get(toleratedAs(kind))?.keys() ?? []);
     const all = new Set([...already, ...this.recovering, ...hosts]);
     if (limit !== "minority") return all.size <= limit;
     if (electorates.length === 0) return all.size <= minorityOf(this.nodes);
@@ -67,8 +67,8 @@ export class FaultAtlas {
   began(kind: FaultKind, hosts: readonly string[], reportsRecovery = false): void {
     const { crash = false, damage } = definitionOf(kind);
     const awaitsRecovery = reportsRecovery && crash && this.model.within.get(toleratedAs(kind)) !== "any";
-    const now = this.struck.get(toleratedAs(kind)) ?? new Map<string, number>();
-    this.struck.set(toleratedAs(kind), now);
+    const now = this.injected.get(toleratedAs(kind)) ?? new Map<string, number>();
+    this.injected.set(toleratedAs(kind), now);
     for (const host of hosts) {
       now.set(host, (now.get(host) ?? 0) + 1);
       if (awaitsRecovery) this.recovering.add(host);
@@ -81,7 +81,7 @@ export class FaultAtlas {
   }
 
   ended(kind: FaultKind, hosts: readonly string[]): void {
-    const now = this.struck.get(toleratedAs(kind));
+    const now = this.injected.get(toleratedAs(kind));
     if (now === undefined) return;
     for (const host of hosts) {
       const times = (now.get(host) ?? 0) - 1;

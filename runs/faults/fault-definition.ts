@@ -8,25 +8,25 @@ import type { FaultKind } from "../../topologies/definition/fault-model.ts";
 import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts";
 import type { Build } from "../../topologies/definition/topology.ts";
 import type { Conditions } from "./conditions.ts";
-import type { StruckDisk } from "./disk-effects.ts";
+import type { FaultyDisk } from "./disk-effects.ts";
 import type { Effect } from "./effect.ts";
 import type { StopProcedure } from "./graceful-stop.ts";
 import type { Hosts } from "./network-faults.ts";
 import type { ProgramHost } from "./program-faults.ts";
 
-/** What faults can strike, and what `strike` functions get for each host. */
+/** What faults can hit, and what `inject` functions get for each host. */
 export interface Targets {
   readonly process: Machine;
-  /** A node, of whose programs only the one that the fault names is struck. */
+  /** A node, of whose programs only the one that the fault names is hit. */
   readonly program: ProgramHost;
   readonly clock: Machine;
   /** The host's own disk, or the shared disk for its server. */
-  readonly disk: StruckDisk;
+  readonly disk: FaultyDisk;
   /** The machine of a host that has a disk of its own. */
   readonly "own-disk": Machine;
-  /** The name of the host. Its links to all other hosts are struck. */
+  /** The name of the host. Its links to all other hosts are hit. */
   readonly network: string;
-  /** The shared disk. Its server is struck even if the plan addresses the fault to another role. */
+  /** The shared disk. Its server is hit even if the plan addresses the fault to another role. */
   readonly "disk-server": SharedDisk;
   /** The name of the node that an operator works on. */
   readonly node: string;
@@ -54,8 +54,8 @@ export type ValuesOf<Of extends SettingDefinitions> = string extends keyof Of
 
 type ValueOf<Of> = Of extends Setting<infer Value> ? Value : never;
 
-/** What `strike` functions can use in addition to their target. */
-export interface StrikeContext {
+/** What `inject` functions can use in addition to their target. */
+export interface InjectionContext {
   readonly simulation: Simulation<SimulatedNetwork>;
   readonly conditions: Conditions;
   readonly hosts: Hosts;
@@ -64,7 +64,7 @@ export interface StrikeContext {
   readonly frozen: () => boolean;
   /** Whether two hosts belong to the healed core, and so must reach each other. */
   readonly healed: (from: string, to: string) => boolean;
-  /** Whether a fault of another kind could strike the same hosts now. */
+  /** Whether a fault of another kind could hit the same hosts now. */
   readonly tolerates: (kind: FaultKind) => boolean;
   /** See `FaultReport.testsOnlyData`. */
   readonly testsOnlyData: boolean;
@@ -72,7 +72,7 @@ export interface StrikeContext {
   readonly newForeignHost: () => string;
   /** Undefined if the design has no graceful stop. */
   readonly stopProcedure: StopProcedure | undefined;
-  /** Returns the builds of a node that a fault with `startsBuild` strikes. */
+  /** Returns the builds of a node that a fault with `startsBuild` hits. */
   readonly buildsOf: (host: string) => NodeBuilds;
   /** Replaces the content of a host's disk by the snapshot that was taken for this fault; see `snapshotAge`. */
   readonly restoreDisk: (host: string) => void;
@@ -84,7 +84,7 @@ export interface StrikeContext {
 export type FaultDefinition<
   Target extends keyof Targets = keyof Targets,
   Of extends SettingDefinitions = SettingDefinitions,
-> = FaultTraits<Target, Of> & (StrikesEach<Target, Of> | StrikesTogether<Of>);
+> = FaultTraits<Target, Of> & (InjectsEach<Target, Of> | InjectsTogether<Of>);
 
 /** A part of the table of faults. */
 export type SomeFaults = Readonly<Partial<Record<FaultKind, FaultDefinition>>>;
@@ -104,24 +104,24 @@ interface ExcusingTraits<Of extends SettingDefinitions> {
   /** Whether it may lose recent changes under the promise "loss-bounded", unless the promise names its own faults. */
   readonly losesRecentChanges: boolean;
   /**
-   * Whether each call that it strikes reports the failure, and nothing is destroyed. Beyond a fault model, such a fault
+   * Whether each call that it hits reports the failure, and nothing is destroyed. Beyond a fault model, such a fault
    * excuses only a lack of progress.
    */
   isCleanFailure(values: ValuesOf<Of>): boolean;
 }
 
-/** The further excusing traits that a fault must state if it strikes a process or its clock. */
+/** The further excusing traits that a fault must state if it hits a process or its clock. */
 interface ProcessTraits {
   /** Whether it lets the process end by itself, if the design has a graceful stop. Judges take it for a kill. */
   readonly shutsDown: boolean;
-  /** Whether it halts a process without ending it. A client that it strikes cannot be expected to answer in time. */
+  /** Whether it halts a process without ending it. A client that it hits cannot be expected to answer in time. */
   readonly freezes: boolean;
 }
 
-/** The further excusing traits that a fault must state if it strikes a disk. */
+/** The further excusing traits that a fault must state if it hits a disk. */
 interface DiskTraits {
   /**
-   * Whether data may be lost for good. If so, a fault model limits how many hosts are struck in the whole run, not at a
+   * Whether data may be lost for good. If so, a fault model limits how many hosts are hit in the whole run, not at a
    * time.
    *
    * - `possible`: while the fault lasts, calls can damage data.
@@ -141,16 +141,16 @@ type TraitsOfTarget<Target extends keyof Targets> = Target extends "process" | "
 
 interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinitions>
   extends ExcusingTraits<Of>, Partial<ProcessTraits>, Partial<DiskTraits> {
-  readonly strikes: Target;
+  readonly injections: Target;
   /** The settings of such a fault in a plan, in addition to its kind. */
   readonly settings?: Of;
   /**
-   * Whether it ends a process. Most crashes are drawn to strike during a write, since they find the most bugs then.
-   * They never strike clients: a restarted client would do all its steps again. See `strikeClientProgram`.
+   * Whether it ends a process. Most crashes are drawn to hit during a write, since they find the most bugs then.
+   * They never hit clients: a restarted client would do all its steps again. See `injectIntoClientProgram`.
    */
   readonly crash?: true;
   /**
-   * The build with which it restarts a node. It strikes only nodes that run the other build, and waits for its turn in
+   * The build with which it restarts a node. It hits only nodes that run the other build, and waits for its turn in
    * rollout.ts.
    */
   readonly startsBuild?: Build;
@@ -163,7 +163,7 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
   readonly disablesNode?: true;
   /**
    * Whether it is a crash that takes data from a disk. A kill leaves even what was not synced, so it cannot stand in for
-   * such a crash that was due and did not strike.
+   * such a crash that was due and did not hit.
    */
   readonly takesDiskData?: true;
   /**
@@ -181,22 +181,22 @@ interface FaultTraits<Target extends keyof Targets, Of extends SettingDefinition
   snapshotAge?(values: ValuesOf<Of>): Duration;
 }
 
-/** Strikes each host by itself. */
-interface StrikesEach<Target extends keyof Targets, Of extends SettingDefinitions> {
-  strike(target: Targets[Target], values: ValuesOf<Of>, context: StrikeContext): Effect;
-  /** Strikes the server of a shared disk in place of `strike`: it has a process, but is no {@link Machine}. */
-  strikeDiskServer?(disk: SharedDisk, context: StrikeContext): Effect;
-  /** Strikes a client's machine in place of `strike`. With it, a crash can be addressed to clients that use a program. */
-  strikeClientProgram?(machine: Machine): Effect;
+/** Hits each host by itself. */
+interface InjectsEach<Target extends keyof Targets, Of extends SettingDefinitions> {
+  inject(target: Targets[Target], values: ValuesOf<Of>, context: InjectionContext): Effect;
+  /** Hits the server of a shared disk in place of `inject`: it has a process, but is no {@link Machine}. */
+  injectIntoDiskServer?(disk: SharedDisk, context: InjectionContext): Effect;
+  /** Hits a client's machine in place of `inject`. With it, a crash can be addressed to clients that use a program. */
+  injectIntoClientProgram?(machine: Machine): Effect;
 }
 
-/** Strikes all its hosts together. */
-interface StrikesTogether<Of extends SettingDefinitions> {
-  strikeTogether(hosts: readonly string[], values: ValuesOf<Of>, context: StrikeContext): readonly Effect[];
+/** Hits all its hosts together. */
+interface InjectsTogether<Of extends SettingDefinitions> {
+  injectTogether(hosts: readonly string[], values: ValuesOf<Of>, context: InjectionContext): readonly Effect[];
 }
 
 /**
- * Defines a kind of fault, so that `strike` gets its target and settings with their types. Without NoInfer, the table's
+ * Defines a kind of fault, so that `inject` gets its target and settings with their types. Without NoInfer, the table's
  * own type would replace the type of the settings.
  */
 export function fault<Target extends keyof Targets, Of extends SettingDefinitions = SettingDefinitions>(

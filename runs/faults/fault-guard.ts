@@ -53,7 +53,7 @@ export class FaultGuard {
     return this.isWithinLimits(kind, hosts);
   }
 
-  /** Whether the fault model allows a fault to strike these hosts now. */
+  /** Whether the fault model allows a fault to hit these hosts now. */
   allows(fault: Fault, hosts: readonly string[]): boolean {
     this.noteRecoveries();
     const own = this.stepsOf(fault, hosts);
@@ -67,7 +67,7 @@ export class FaultGuard {
     return this.isWithinLimits(fault.kind, hosts, this.electorates(steps)) && this.isToleratedNow(fault.kind, hosts);
   }
 
-  /** Whether the fault model allows a fault that is addressed to a node to strike the shared disk. */
+  /** Whether the fault model allows a fault that is addressed to a node to hit the shared disk. */
   allowsOnSharedDisk(fault: Fault): boolean {
     const { localDisks, population } = this.world;
     const definition = definitionOf(fault.kind);
@@ -77,13 +77,13 @@ export class FaultGuard {
     return this.allows(fault, population.nodes);
   }
 
-  /** Whether a fault strikes although the fault model lacks it, and the nodes must then keep their data but need not serve. */
+  /** Whether a fault is injected although the fault model lacks it, and the nodes must then keep their data but need not serve. */
   testsOnlyData(fault: Fault): boolean {
     return this.world.meetsDroppedPages === true && fault.kind === "sync-failure" && fault.mode === "marked-clean";
   }
 
   /** Records the state of all nodes before a fault stops some of them: their state counts until they return. */
-  beforeStrike(): void {
+  beforeInjection(): void {
     this.nodes.sample(this.world.population.states());
   }
 

@@ -5,18 +5,18 @@ import type { NodeBuilds } from "../../topologies/definition/compiled-program.ts
 import { Conditions } from "./conditions.ts";
 import type { Effect } from "./effect.ts";
 import type { PlannedFault } from "./fault.ts";
-import type { StrikeContext, Targets } from "./fault-definition.ts";
+import type { InjectionContext, Targets } from "./fault-definition.ts";
 import type { FaultGuard } from "./fault-guard.ts";
 import { definitionOf } from "./fault-table.ts";
 import { operate } from "./operate.ts";
-import type { StrikeLog } from "./strike-log.ts";
+import type { InjectionLog } from "./injection-log.ts";
 import { disksByHost, targetOn, type RunnableAction, type TargetCluster } from "./targets.ts";
 
 /** Carries out a fault as its definition says. The nemesis decides when, and on which hosts. */
 export class FaultInjector {
   private readonly world: TargetCluster;
   private readonly guard: FaultGuard;
-  private readonly strikes: StrikeLog;
+  private readonly injections: InjectionLog;
   private readonly findCore: () => ReadonlySet<string> | undefined;
   /** For each fault that restores disks, their older contents by host. */
   private readonly snapshots = new Map<PlannedFault, ReadonlyMap<string, Volume>>();
@@ -26,10 +26,10 @@ export class FaultInjector {
   private foreignHosts = 0;
 
   /** @param findCore returns the healed hosts; undefined before the healing */
-  constructor(world: TargetCluster, guard: FaultGuard, strikes: StrikeLog, findCore: FaultInjector["findCore"]) {
+  constructor(world: TargetCluster, guard: FaultGuard, injections: InjectionLog, findCore: FaultInjector["findCore"]) {
     this.world = world;
     this.guard = guard;
-    this.strikes = strikes;
+    this.injections = injections;
     this.findCore = findCore;
   }
 
@@ -38,7 +38,7 @@ export class FaultInjector {
     return this.atWork;
   }
 
-  /** Schedules snapshots of all disks for a fault that restores one, since its target is chosen when it strikes. */
+  /** Schedules snapshots of all disks for a fault that restores one, since its target is chosen when it hits. */
   scheduleSnapshots(planned: PlannedFault): void {
     const age = definitionOf(planned.fault.kind).snapshotAge?.(planned.fault);
     if (age === undefined) return;
@@ -52,7 +52,7 @@ export class FaultInjector {
     const { fault, lasts } = planned;
     const { simulation, population, sharedDisk, actions } = this.world;
     const diskServer = sharedDisk?.server.host;
-    const context: StrikeContext = {
+    const context: InjectionContext = {
       simulation,
       conditions: this.conditions,
       hosts: {
@@ -83,15 +83,15 @@ export class FaultInjector {
       },
     };
     const definition = definitionOf(fault.kind);
-    if ("strikeTogether" in definition) return definition.strikeTogether(hosts, fault, context);
+    if ("injectTogether" in definition) return definition.injectTogether(hosts, fault, context);
     return hosts.map((host) => {
-      if (sharedDisk !== undefined && host === diskServer && definition.strikeDiskServer !== undefined) {
-        return definition.strikeDiskServer(sharedDisk, context);
+      if (sharedDisk !== undefined && host === diskServer && definition.injectIntoDiskServer !== undefined) {
+        return definition.injectIntoDiskServer(sharedDisk, context);
       }
-      if (definition.strikeClientProgram !== undefined && population.clients.includes(host)) {
-        return definition.strikeClientProgram(this.world.machines.get(host) as Machine);
+      if (definition.injectIntoClientProgram !== undefined && population.clients.includes(host)) {
+        return definition.injectIntoClientProgram(this.world.machines.get(host) as Machine);
       }
-      return definition.strike(targetOn(host, definition, this.world) as Targets[keyof Targets], fault, context);
+      return definition.inject(targetOn(host, definition, this.world) as Targets[keyof Targets], fault, context);
     });
   }
 
@@ -100,7 +100,7 @@ export class FaultInjector {
     this.world.simulation.network.addRule(({ from, to }) => {
       if ((from !== operator && to !== operator) || from === node || to === node) return PASS;
       const [sender, receiver] = from === operator ? [node, to] : [from, node];
-      return this.strikes.isCut(sender, receiver) ? DROP : PASS;
+      return this.injections.isCut(sender, receiver) ? DROP : PASS;
     });
   }
 }

@@ -1,19 +1,19 @@
-import type { StruckMessage } from "./effect.ts";
+import type { TargetMessage } from "./effect.ts";
 import type { PlannedFault } from "./fault.ts";
 
 /**
  * The outcome of a planned fault:
  *
  * - `fired`: it made a difference.
- * - `vain`: it struck and made no difference, or there was no host to strike.
+ * - `vain`: it hit and made no difference, or there was no host to hit.
  * - `withheld`: it would have gone beyond the fault model.
  * - `not-due`: the run ended before its time, or the step that it waits for, came.
- * - `inapplicable`: this topology has nothing that it could strike.
+ * - `inapplicable`: this topology has nothing that it could hit.
  */
 export type FaultFate = "fired" | "vain" | "withheld" | "not-due" | "inapplicable";
 
-/** When a fault struck, and which hosts. */
-export interface StrikeReport {
+/** When a fault was injected, and which hosts. */
+export interface InjectionReport {
   readonly hosts: readonly string[];
   /** Whether one of them held the role of a primary or leader at that moment. */
   readonly primary: boolean;
@@ -23,16 +23,16 @@ export interface StrikeReport {
   readonly to: number;
   /** For a graceful stop: the true time at which the last of its processes ended, or Infinity. */
   readonly stoppedAt?: number;
-  /** For a fault of single messages: those that it struck. */
-  readonly messages?: readonly StruckMessage[];
+  /** For a fault of single messages: those that it hit. */
+  readonly messages?: readonly TargetMessage[];
 }
 
 export interface FaultReport {
   readonly planned: PlannedFault;
   readonly fate: FaultFate;
-  /** Undefined for a fault that never struck. */
-  readonly strike: StrikeReport | undefined;
-  /** Whether it struck beyond the fault model. */
+  /** Undefined for a fault that was never injected. */
+  readonly injection: InjectionReport | undefined;
+  /** Whether it hit beyond the fault model. */
   readonly beyond: boolean;
   /** Whether the nodes had to keep their data all the same. They were free to stop, even for good. */
   readonly testsOnlyData?: true;

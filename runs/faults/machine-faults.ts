@@ -4,7 +4,7 @@ import type { SimulatedNetwork } from "../../sim/network/network.ts";
 import type { Build } from "../../topologies/definition/topology.ts";
 import type { Conditions } from "./conditions.ts";
 import type { Effect } from "./effect.ts";
-import type { StrikeContext } from "./fault-definition.ts";
+import type { InjectionContext } from "./fault-definition.ts";
 import { Shutdown } from "./graceful-stop.ts";
 
 /**
@@ -35,7 +35,7 @@ export function killClientProgram(machine: Machine): Effect {
  * Stops a machine's process, and starts it again when the fault ends. The process is killed if its design has no graceful
  * stop. Does nothing to a machine that is down or is stopping already.
  */
-export function stop(machine: Machine, { simulation, stopProcedure }: StrikeContext): Effect {
+export function stop(machine: Machine, { simulation, stopProcedure }: InjectionContext): Effect {
   if (stopProcedure === undefined) return bringDown(machine, "kill");
   if (!machine.running || machine.stopping) return NOTHING;
   const shutdown = new Shutdown(simulation, machine, stopProcedure);
@@ -54,7 +54,7 @@ export function stop(machine: Machine, { simulation, stopProcedure }: StrikeCont
  * Stops a node's process, and starts its other build when the fault ends. That has made a difference only once the build
  * has served or crashed: a start that hangs, or that the end of the run cuts short, has tested nothing.
  */
-export function changeBuild(machine: Machine, build: Build, context: StrikeContext): Effect {
+export function changeBuild(machine: Machine, build: Build, context: InjectionContext): Effect {
   if (!machine.running) return NOTHING;
   const builds = context.buildsOf(machine.name);
   const before = machine.incarnation;

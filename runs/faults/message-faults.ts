@@ -5,13 +5,13 @@ import type { RandomStream } from "../../host/random.ts";
 import { SECOND, type Duration } from "../../host/time.ts";
 import type { Kernel } from "../../sim/kernel.ts";
 import type { DepartingMessage, MessageFate, MessageRule } from "../../sim/network/message-fate.ts";
-import type { Effect, SingleMessage, StruckMessage } from "./effect.ts";
-import type { StrikeContext } from "./fault-definition.ts";
+import type { Effect, SingleMessage, TargetMessage } from "./effect.ts";
+import type { InjectionContext } from "./fault-definition.ts";
 
 const MILLION = 1_000_000;
 const DEFAULT_RATES = { lost: 100_000, late: 100_000, repeated: 100_000 };
 
-/** The settings of the fault. Each rate says how many of a million messages are struck. Without any, all are 10 %. */
+/** The settings of the fault. Each rate says how many of a million messages are hit. Without any, all are 10 %. */
 interface UnreliableMessages {
   /** The kind of the messages. Default all kinds. */
   readonly message?: string | undefined;
@@ -22,9 +22,9 @@ interface UnreliableMessages {
   readonly maxDelay?: Duration | undefined;
   /** Faults with the same salt draw the same numbers for the messages of a kind on a link. Default none. */
   readonly salt?: number | undefined;
-  /** Strikes only this message. The rates then mean nothing. */
+  /** Hits only this message. The rates then mean nothing. */
   readonly only?: SingleMessage | undefined;
-  /** Strikes only this reply. All other settings then mean nothing. */
+  /** Hits only this reply. All other settings then mean nothing. */
   readonly reply?: SingleReply | undefined;
 }
 
@@ -34,25 +34,25 @@ interface SingleReply extends Pick<MessageFate, "lost" | "delay"> {
   readonly nth: number;
 }
 
-/** Strikes the messages that some hosts exchange with each other and with other servers. */
+/** Hits the messages that some hosts exchange with each other and with other servers. */
 export function disturbMessages(
   hosts: readonly string[],
   settings: UnreliableMessages,
-  context: StrikeContext,
+  context: InjectionContext,
 ): Effect {
   if (settings.reply !== undefined) return disturbReply(hosts, settings.reply, context);
   const rule = new UnreliableMessageRule(hosts, settings, context);
   const guard = context.simulation.network.addMessageRule(rule);
-  return { hosts, fired: () => rule.struck.length > 0, messages: rule.struck, end: () => guard.remove() };
+  return { hosts, fired: () => rule.injected.length > 0, messages: rule.injected, end: () => guard.remove() };
 }
 
 /** Other connections keep working, so a program that tries again gets its answer. */
-function disturbReply(hosts: readonly string[], { nth, ...fate }: SingleReply, context: StrikeContext): Effect {
+function disturbReply(hosts: readonly string[], { nth, ...fate }: SingleReply, context: InjectionContext): Effect {
   const { kernel, network } = context.simulation;
   const isAllowed = fate.lost !== true || context.tolerates("connection-reset");
   let requests = 0;
   let awaited: object | undefined;
-  const struck: StruckMessage[] = [];
+  const injected: TargetMessage[] = [];
   const guard = network.addMessageRule({
     decide({ name, from, to, packet, connection, isRequest }, isDecided) {
       const isOutgoing = hosts.includes(from);
@@ -60,11 +60,11 @@ function disturbReply(hosts: readonly string[], { nth, ...fate }: SingleReply, c
       if (isOutgoing || awaited === undefined || connection !== awaited) return undefined;
       awaited = undefined;
       if (!isAllowed || isDecided) return undefined;
-      struck.push({ message: messageKind(name), packet, since: kernel.now, only: { from, to, nth: 1, ...fate } });
+      injected.push({ message: messageKind(name), packet, since: kernel.now, only: { from, to, nth: 1, ...fate } });
       return fate;
     },
   });
-  return { hosts, fired: () => struck.length > 0, messages: struck, end: () => guard.remove() };
+  return { hosts, fired: () => injected.length > 0, messages: injected, end: () => guard.remove() };
 }
 
 /** The messages of one kind on one link. */
@@ -78,7 +78,7 @@ interface Flow {
 }
 
 class UnreliableMessageRule implements MessageRule {
-  readonly struck: StruckMessage[] = [];
+  readonly injected: TargetMessage[] = [];
   private readonly kernel: Kernel;
   private readonly hosts: readonly string[];
   private readonly servers: readonly string[];
@@ -88,7 +88,7 @@ class UnreliableMessageRule implements MessageRule {
   /** A design gets only those parts of the fault whose counterparts for packets it tolerates. */
   private readonly allows: Readonly<Record<"loss" | "reset" | "delay" | "repetition", boolean>>;
 
-  constructor(hosts: readonly string[], settings: UnreliableMessages, context: StrikeContext) {
+  constructor(hosts: readonly string[], settings: UnreliableMessages, context: InjectionContext) {
     const { simulation, tolerates } = context;
     this.kernel = simulation.kernel;
     this.hosts = hosts;
@@ -116,7 +116,7 @@ class UnreliableMessageRule implements MessageRule {
     if (fate === undefined) return undefined;
     // Counting from the middle of the pause before it, a fault finds the message even if shrinking has moved it.
     const nth = flow.count - flow.gap.count;
-    this.struck.push({ message, packet, since: flow.gap.at, only: { from, to, nth, ...fate } });
+    this.injected.push({ message, packet, since: flow.gap.at, only: { from, to, nth, ...fate } });
     return fate;
   }
 

@@ -18,13 +18,13 @@ export interface ProgramHost {
   readonly programs: ProgramControl | undefined;
 }
 
-/** Returns the program that a fault strikes; undefined if it is a fault of another kind. */
+/** Returns the program that a fault hits; undefined if it is a fault of another kind. */
 export function programOfFault(fault: Fault): string | undefined {
   return "program" in fault ? fault.program : undefined;
 }
 
 /** The node must run the program. */
-export function strikeProgram(
+export function injectIntoProgram(
   { machine, programs }: ProgramHost,
   program: string,
   how: ProgramFaultKind,
@@ -35,7 +35,7 @@ export function strikeProgram(
   // The program may run only in a task of its machine, and not at all while the machine is paused.
   const wake = (): void => machine.spawn("fault", () => Promise.resolve(control.wake()));
   let hasNodeEnded = false;
-  const struck = control.strike(program, how, () => {
+  const injected = control.inject(program, how, () => {
     hasNodeEnded = true;
     machine.exit();
   });
@@ -47,7 +47,7 @@ export function strikeProgram(
       // A node that another fault has brought down returns when that one ends.
       if (machine.incarnation !== incarnation || !(machine.running || hasNodeEnded)) return;
       if (machine.running) {
-        if (struck.end().isWhole) return wake();
+        if (injected.end().isWhole) return wake();
         if (kernel.tracing) kernel.traceWorld(name, { kind: "program-not-restarted", program } satisfies HarnessEvent);
         machine.kill();
       }

@@ -1,7 +1,7 @@
 import type { PlannedFault } from "./fault.ts";
 import { stepsOfMoment } from "./moment.ts";
 import { isUnusual, StepHistory, type StepUsage } from "./step-history.ts";
-import { addressedHosts, hostsOf, struckHosts, type TargetCluster } from "./targets.ts";
+import { addressedHosts, hostsOf, targetHosts, type TargetCluster } from "./targets.ts";
 import { timingOf, type Timing } from "./timing.ts";
 import { isAwaited, sortOf, type Step, type Trigger } from "./trigger.ts";
 
@@ -17,29 +17,29 @@ interface WaitingFault {
   after: Step | undefined;
 }
 
-/** A fault whose step has come. `only` is the host to strike, in place of those that the fault is addressed to. */
+/** A fault whose step has come. `only` is the host to hit, in place of those that the fault is addressed to. */
 export interface DueFault {
   readonly planned: PlannedFault;
   readonly only: string | undefined;
 }
 
-type StrikeWith = (planned: PlannedFault, only: string | undefined) => void;
+type InjectWith = (planned: PlannedFault, only: string | undefined) => void;
 
 /** Counts the steps that hosts take, for the faults that have a trigger or a moment. */
 export class StepWatch {
   private readonly world: TargetCluster;
-  private readonly strike: StrikeWith;
+  private readonly inject: InjectWith;
   private waiting: WaitingFault[] = [];
   /** The sorts of steps that any fault has waited for. Dozens of faults may wait, and most steps concern none. */
   private readonly awaitedSorts = new Set<string>();
   /** Undefined unless a fault of the plan waits for an unusual step. */
   private readonly history: StepHistory | undefined;
 
-  constructor(world: TargetCluster, faults: readonly PlannedFault[], strike: StrikeWith) {
+  constructor(world: TargetCluster, faults: readonly PlannedFault[], inject: InjectWith) {
     const needsHistory = faults.some((planned) => timingOf(planned).trigger?.unusual !== undefined);
     this.history = needsHistory ? new StepHistory(world.simulation.kernel) : undefined;
     this.world = world;
-    this.strike = strike;
+    this.inject = inject;
   }
 
   add(planned: PlannedFault, { trigger, moment }: Timing & { awaits: "step" }): void {
@@ -61,20 +61,20 @@ export class StepWatch {
     const isCounted = this.waiting.some((fault) => waitsFor(fault, step, usage));
     this.beginCounts(step);
     if (!isCounted) return;
-    // Strike after the node's own step, but before anything else can happen to it.
+    // Hit after the node's own step, but before anything else can happen to it.
     this.world.simulation.at(0, () => {
-      for (const { planned, only } of this.count(step, host, usage, peer)) this.strike(planned, only);
+      for (const { planned, only } of this.count(step, host, usage, peer)) this.inject(planned, only);
     });
   }
 
-  /** Like {@link noteStep}, but returns the faults that must strike now, and leaves that to the caller. */
+  /** Like {@link noteStep}, but returns the faults that must hit now, and leaves that to the caller. */
   listDue(step: Step, host: string): DueFault[] {
     return [...this.count(step, host, this.history?.note(step, host))];
   }
 
   /**
-   * Counts a step for the faults that wait for it, and yields those that must strike now. The others for which it is
-   * the last step strike after their delays.
+   * Counts a step for the faults that wait for it, and yields those that must hit now. The others for which it is
+   * the last step hit after their delays.
    */
   private *count(step: Step, host: string, usage: StepUsage | undefined, peer = host): Generator<DueFault, void> {
     if (!this.awaitedSorts.has(sortOf(step))) return;
@@ -83,7 +83,7 @@ export class StepWatch {
       const { planned, trigger } = fault;
       const counted = hostsOf(trigger?.by ?? planned.on, this.world.population);
       if (trigger?.by === undefined)
-        counted.push(...struckHosts(planned, this.world, addressedHosts(planned, this.world)));
+        counted.push(...targetHosts(planned, this.world, addressedHosts(planned, this.world)));
       return counted.includes(host) && --fault.left === 0;
     });
     this.waiting = this.waiting.filter((fault) => !due.includes(fault));
@@ -92,7 +92,7 @@ export class StepWatch {
       const { delay = 0, there = false, atReceiver = false } = trigger ?? {};
       const only = !there ? undefined : atReceiver ? peer : host;
       if (delay === 0) yield { planned, only };
-      else this.world.simulation.at(delay, () => this.strike(planned, only));
+      else this.world.simulation.at(delay, () => this.inject(planned, only));
     }
   }
 

@@ -42,12 +42,12 @@ export function addUpgradeCounts(one?: UpgradeCount, other?: UpgradeCount): Upgr
   };
 }
 
-/** Returns one change for each node that such a fault struck, in the order of time. */
+/** Returns one change for each node that such a fault hit, in the order of time. */
 function listChanges(faults: readonly FaultReport[], kind: "upgrade" | "rollback"): BuildChange[] {
   return faults
-    .flatMap(({ planned, fate, strike }) =>
-      planned.fault.kind === kind && fate === "fired" && strike !== undefined
-        ? strike.hosts.map((host) => ({ host, time: strike.from }))
+    .flatMap(({ planned, fate, injection }) =>
+      planned.fault.kind === kind && fate === "fired" && injection !== undefined
+        ? injection.hosts.map((host) => ({ host, time: injection.from }))
         : [],
     )
     .sort((a, b) => a.time - b.time);

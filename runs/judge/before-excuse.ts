@@ -34,7 +34,7 @@ function cutAt(evidence: Evidence, end: number): Evidence {
     observed: evidence.observed.filter(isEarlier),
     crashes: evidence.crashes.filter(isEarlier),
     broken: evidence.broken.filter(isEarlier),
-    strikes: (evidence.strikes ?? []).filter(({ from }) => from < end),
+    injections: (evidence.injections ?? []).filter(({ from }) => from < end),
     // Whether these got to their end in time depends on the rest of the run.
     steps: [],
     outage: undefined,

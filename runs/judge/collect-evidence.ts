@@ -44,29 +44,31 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
         ?.findLast((at) => at <= time),
     broken,
     clientsPaused: faults.some(
-      ({ planned, strike }) =>
+      ({ planned, injection }) =>
         definitionOf(planned.fault.kind).freezes === true &&
-        strike?.hosts.some((host) => !cluster.machines.has(host)) === true,
+        injection?.hosts.some((host) => !cluster.machines.has(host)) === true,
     ),
     suspended: faults.some(
-      ({ planned, strike }) =>
-        planned.fault.kind === "suspend" && strike?.hosts.some((host) => cluster.machines.has(host)) === true,
+      ({ planned, injection }) =>
+        planned.fault.kind === "suspend" && injection?.hosts.some((host) => cluster.machines.has(host)) === true,
     ),
     drift: Math.max(
       0,
-      ...faults.map(({ planned: { fault }, strike }) => (strike && "ppm" in fault ? fault.ppm / 1e6 : 0)),
+      ...faults.map(({ planned: { fault }, injection }) => (injection && "ppm" in fault ? fault.ppm / 1e6 : 0)),
     ),
     patience: plan.clients.map(({ patience }) => patience),
-    calmUntil: firstStrike(faults),
-    beyondModelFrom: firstStrike(faults.filter(({ beyond }) => beyond)),
-    strikes: [...strikesOnCluster(faults, plan), ...stops],
+    faultFreeUntil: firstInjection(faults),
+    beyondModelFrom: firstInjection(faults.filter(({ beyond }) => beyond)),
+    injections: [...injectionsOnCluster(faults, plan), ...stops],
     outage: loneOutage(topology, plan, faults),
     isSlowed: plan.priorities === true,
     steps: undisturbedSteps(faults),
     completions,
-    damageFrom: firstStrike(faults.filter(({ planned }) => definitionOf(planned.fault.kind).damage !== undefined)),
+    damageFrom: firstInjection(faults.filter(({ planned }) => definitionOf(planned.fault.kind).damage !== undefined)),
     nonsenseFrom: () =>
-      hasInvalidStep(plan) ? 0 : firstStrike(faults.filter(({ planned }) => planned.fault.kind === "foreign-messages")),
+      hasInvalidStep(plan)
+        ? 0
+        : firstInjection(faults.filter(({ planned }) => planned.fault.kind === "foreign-messages")),
     healing: healedAt === undefined || verification === undefined ? undefined : { ...verification, at: healedAt },
     survivorDelay: world.nemesis.restarts.survivorDelay,
     clientsFinished: world.clientsFinished(),
@@ -77,24 +79,24 @@ export function collectEvidence(run: EndedRun, budget: CheckBudget | undefined):
   };
 }
 
-/** True time at which the first of these faults struck; Infinity if none did. */
-function firstStrike(faults: readonly FaultReport[]): number {
-  return faults.reduce((first, { strike }) => Math.min(first, strike?.from ?? Infinity), Infinity);
+/** True time at which the first of these faults hit; Infinity if none did. */
+function firstInjection(faults: readonly FaultReport[]): number {
+  return faults.reduce((first, { injection }) => Math.min(first, injection?.from ?? Infinity), Infinity);
 }
 
-/** Leaves out the faults that struck only clients. */
-function strikesOnCluster(faults: readonly FaultReport[], plan: Plan): NonNullable<Evidence["strikes"]> {
+/** Leaves out the faults that hit only clients. */
+function injectionsOnCluster(faults: readonly FaultReport[], plan: Plan): NonNullable<Evidence["injections"]> {
   const clients = clientsOf(plan);
-  return faults.flatMap(({ planned, strike }) =>
-    strike === undefined || (strike.hosts.length > 0 && strike.hosts.every((host) => clients.includes(host)))
+  return faults.flatMap(({ planned, injection }) =>
+    injection === undefined || (injection.hosts.length > 0 && injection.hosts.every((host) => clients.includes(host)))
       ? []
       : {
           kind: judgedKindOf(planned.fault),
-          hosts: strike.hosts,
-          from: strike.from,
-          to: strike.to,
+          hosts: injection.hosts,
+          from: injection.from,
+          to: injection.to,
           // The other programs of the node may be killed at the end of the fault.
-          stoppedAt: planned.fault.kind === "kill-process" ? strike.to : strike.stoppedAt,
+          stoppedAt: planned.fault.kind === "kill-process" ? injection.to : injection.stoppedAt,
         },
   );
 }
@@ -104,6 +106,6 @@ function strikesOnCluster(faults: readonly FaultReport[], plan: Plan): NonNullab
  * counts as that of its node.
  */
 function judgedKindOf({ kind }: Fault): Fault["kind"] {
-  const { shutsDown, strikes } = definitionOf(kind);
-  return shutsDown === true || strikes === "program" ? toleratedAs(kind) : kind;
+  const { shutsDown, injections } = definitionOf(kind);
+  return shutsDown === true || injections === "program" ? toleratedAs(kind) : kind;
 }

@@ -27,25 +27,25 @@ export interface Evidence {
   readonly crashes: readonly NodeCrash[];
   /** Returns the true time of the last disk error that a process had got when it traced an event. */
   readonly findDiskError?: (record: TraceRecord) => number | undefined;
-  /** True time at which the first fault struck or an operator first acted; Infinity if nothing happened. */
-  readonly calmUntil: number;
-  /** True time at which the first fault beyond the fault model struck; Infinity if none did. */
+  /** True time at which the first fault hit or an operator first acted; Infinity if nothing happened. */
+  readonly faultFreeUntil: number;
+  /** True time at which the first fault beyond the fault model hit; Infinity if none did. */
   readonly beyondModelFrom?: number;
   /**
-   * The faults that struck nodes or disks, with the true times of their beginning and end. A stop after a disk error
+   * The faults that hit nodes or disks, with the true times of their beginning and end. A stop after a disk error
    * counts as a kill. Default none.
    */
-  readonly strikes?: readonly {
+  readonly injections?: readonly {
     readonly kind: FaultKind;
     readonly hosts: readonly string[];
     readonly from: number;
     readonly to: number;
-    /** See `StrikeReport.stoppedAt`. */
+    /** See `InjectionReport.stoppedAt`. */
     readonly stoppedAt?: number | undefined;
   }[];
   /** The operator's steps during which nothing else happened to the cluster. Default none. */
   readonly steps?: readonly UndisturbedStep[];
-  /** The first fault, if the other nodes must take over from the one that it struck. */
+  /** The first fault, if the other nodes must take over from the one that it hit. */
   readonly outage?: LoneOutage | undefined;
   /** For the actions that must be complete soon, the kinds of events that show it. Default none. */
   readonly completions?: ReadonlyMap<string, string>;

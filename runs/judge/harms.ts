@@ -250,8 +250,8 @@ function provenBy({ kind, operation, message }: Finding, registers: readonly Ope
  *
  * @param lost the acknowledged writes that are missing at the end
  */
-function isTotalLoss(lost: readonly Operation[], { operations, calmUntil }: Evidence): boolean {
-  const isOld = ({ completed }: Operation): boolean => completed < calmUntil;
+function isTotalLoss(lost: readonly Operation[], { operations, faultFreeUntil }: Evidence): boolean {
+  const isOld = ({ completed }: Operation): boolean => completed < faultFreeUntil;
   if (new Set(lost.filter(isOld).map(({ key }) => key)).size < MIN_OLD_KEYS) return false;
   const left = new Map(
     operations.filter(isFinalRead).map(({ key, value, laterValues = [] }) => [key, [value, ...laterValues]]),

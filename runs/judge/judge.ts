@@ -34,7 +34,7 @@ import { messageOf } from "./message-of.ts";
 import { isBinding, promiseStatuses } from "./promise-status.ts";
 import { refusedReads } from "./availability/refused-reads.ts";
 import { incompleteSteps, OPERATORS_EVENTS, refusedSteps } from "./availability/refused-steps.ts";
-import { LEFT_BEHIND, overdueAnswers, unservedWhenCalm } from "./availability/service.ts";
+import { LEFT_BEHIND, overdueAnswers, unservedWhenFaultFree } from "./availability/service.ts";
 import { excuseRefusals } from "./errors/refused-features.ts";
 import { classifyScans, describeChange, doubtful, registerHistory } from "./consistency/registers.ts";
 import { UNREADABLE, unreadMessages } from "./errors/unread-messages.ts";
@@ -217,7 +217,7 @@ function brokenPromise(
       return [...custom.resultOf(promise).findings];
     case "durable":
       if (evidence.healing === undefined) return [];
-      return lostChanges(keptPromises(operations, epochsBegun(observed), promise, evidence.strikes), evidence);
+      return lostChanges(keptPromises(operations, epochsBegun(observed), promise, evidence.injections), evidence);
     case "loss-bounded":
       return lossesBeyondBound(promise, evidence);
     case "no-dirty-reads":
@@ -252,7 +252,7 @@ function brokenPromise(
       // The progress after the healing is judged by `judgeEnd`.
       return missingTakeover(evidence);
     case "serves-when-calm":
-      return unservedWhenCalm(promise.within, evidence);
+      return unservedWhenFaultFree(promise.within, evidence);
     case "answers-in-time":
       return overdueAnswers(promise.within, evidence);
     case "cleans-up":

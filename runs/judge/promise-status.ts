@@ -64,7 +64,7 @@ function scopeOf(promise: ModePromise): Pick<PromiseCount, "of" | "between" | "l
 
 // oxlint-disable-next-line complexity
 function statusOf(promise: ModePromise, evidence: Evidence, custom: WorkloadJudgement): PromiseStatus {
-  const { operations, observed, healing, calmUntil, clientsPaused } = evidence;
+  const { operations, observed, healing, faultFreeUntil, clientsPaused } = evidence;
   const judgedIf = (condition: boolean): PromiseStatus => (condition ? "judged" : "no-occasion");
   const succeeded = (matches: (operation: RecordedOperation) => boolean): boolean =>
     operations.some((operation) => operation.outcome === "ok" && operation.by !== "preparation" && matches(operation));
@@ -120,7 +120,7 @@ function statusOf(promise: ModePromise, evidence: Evidence, custom: WorkloadJudg
     case "cleans-up":
       return judgedIf(healing?.rested === true);
     case "serves-when-calm":
-      return judgedIf(operations.some((operation) => isListed(operation) && operation.invoked < calmUntil));
+      return judgedIf(operations.some((operation) => isListed(operation) && operation.invoked < faultFreeUntil));
     case "answers-in-time":
       return judgedIf(!clientsPaused && operations.some(isListed));
     case "sound-data-kept":

@@ -86,11 +86,11 @@ export class LoadWorld {
    * fault, since these are most likely to be lost.
    */
   keysToVerify(faults: readonly FaultReport[]): UsedKeys {
-    const struck = faults.flatMap(({ strike }) => (strike === undefined ? [] : [strike.from]));
+    const injected = faults.flatMap(({ injection }) => (injection === undefined ? [] : [injection.from]));
     const distances = new Map<string, number>();
     for (const { by, readOnly, outcome, key, completed } of this.recorder.log.operations) {
       if (by !== "client" || readOnly || outcome !== "ok" || key === undefined) continue;
-      const distance = struck.reduce((min, time) => Math.min(min, Math.abs(time - completed)), Infinity);
+      const distance = injected.reduce((min, time) => Math.min(min, Math.abs(time - completed)), Infinity);
       distances.set(key, Math.min(distance, distances.get(key) ?? Infinity));
     }
     const nearest = [...distances].sort(([, a], [, b]) => (a === b ? 0 : a - b)).slice(0, MAX_VERIFIED);

@@ -76,7 +76,7 @@ export interface Load {
 
 /** How to tell that writes work again. */
 export interface Recovery {
-  /** When the failure strikes, counted from the beginning of the load. */
+  /** When the failure hits, counted from the beginning of the load. */
   readonly from: Duration;
   /** Writes in a row that must not be held up. With many shards, a failure stops only the writes to some keys. */
   readonly writes: number;

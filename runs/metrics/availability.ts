@@ -33,14 +33,14 @@ export const availability: MetricGroup = {
       const outage = longestOutageOf(operations);
       if (outage !== undefined) add(name, outage.to - outage.from);
     }
-    if (run.strikes.length === 0 && run.healedAt === undefined) return;
+    if (run.injections.length === 0 && run.healedAt === undefined) return;
     const acknowledged = run.all
       .filter((operation) => operation.outcome === "ok" && !operation.readOnly)
       .sort((a, b) => a.completed - b.completed || a.index - b.index);
     const nextAfter = (time: number): number | undefined =>
       acknowledged.find(({ invoked }) => invoked >= time)?.completed;
-    const losses = run.strikes.filter(({ kind, primary }) => primary && definitionOf(kind).causesOutage === true);
-    if (run.strikes.length > 0) add("primary-losses", losses.length);
+    const losses = run.injections.filter(({ kind, primary }) => primary && definitionOf(kind).causesOutage === true);
+    if (run.injections.length > 0) add("primary-losses", losses.length);
     for (const { from } of losses) {
       const next = nextAfter(from);
       add("failovers-missed", next === undefined ? 1 : 0);
@@ -54,14 +54,14 @@ export const availability: MetricGroup = {
 };
 
 function inFaults(
-  { strikes, healedAt = Infinity }: MeasuredRun,
+  { injections, healedAt = Infinity }: MeasuredRun,
   operations: readonly RecordedOperation[],
   what: "reads" | "writes",
   add: (metric: string, value: number) => void,
 ): void {
-  if (strikes.length === 0) return;
+  if (injections.length === 0) return;
   const within = operations.filter(
-    ({ invoked }) => invoked < healedAt && strikes.some(({ from, to }) => from <= invoked && invoked < to),
+    ({ invoked }) => invoked < healedAt && injections.some(({ from, to }) => from <= invoked && invoked < to),
   );
   add(`${what}-in-faults`, within.length);
   add(`${what}-in-faults-answered`, within.filter(isAnswered).length);

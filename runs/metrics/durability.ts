@@ -27,7 +27,7 @@ export const durability: MetricGroup = {
     // Reads of a value that was not acknowledged yet, and is missing at the end.
     { name: "dirty-reads", unit: "count", better: "lower" },
   ],
-  measure({ all: recorded, strikes: [strike], healedAt, hasReadRemains, load }, add) {
+  measure({ all: recorded, injections: [injection], healedAt, hasReadRemains, load }, add) {
     if (healedAt === undefined) return;
     // The figures of a load report a database that cannot be read as an outcome of its own, so they need no count.
     const all = load === undefined ? withUnreadableAsMissing(recorded, hasReadRemains) : recorded;
@@ -41,7 +41,7 @@ export const durability: MetricGroup = {
     const oldest = lost.reduce((min, { completed }) => Math.min(min, completed), Infinity);
     const newest = lost.reduce((max, { completed }) => Math.max(max, completed), -Infinity);
     if (lost.length > 0) add("lost-span", newest - oldest);
-    if (strike !== undefined && lost.length > 0) add("lost-time", Math.max(0, strike.from - oldest));
+    if (injection !== undefined && lost.length > 0) add("lost-time", Math.max(0, injection.from - oldest));
     const old = lost.filter(({ index }) => all[index]?.by === "preparation").length;
     if (old > 0) add("lost-old-values", old);
     const levels = new Map<string, number>();

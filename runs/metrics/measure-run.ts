@@ -16,7 +16,7 @@ export interface MeasuredMetric {
 export type RunMetrics = readonly MeasuredMetric[];
 
 /** What is known of a run that is over. */
-export interface MetricsInput extends Omit<MeasuredRun, "all" | "registers" | "strikes"> {
+export interface MetricsInput extends Omit<MeasuredRun, "all" | "registers" | "injections"> {
   /** What clients and the verifier did, in order of invocation. */
   readonly operations: readonly RecordedOperation[];
   readonly faults: readonly FaultReport[];
@@ -34,9 +34,11 @@ export function measureRun({ operations: all, faults, ...rest }: MetricsInput, g
     get registers() {
       return (registers ??= registerHistory(all));
     },
-    // Some faults wait for a moment, so they may strike in another order than that of the plan.
-    strikes: faults
-      .flatMap(({ planned, strike }) => (strike === undefined ? [] : [{ kind: planned.fault.kind, ...strike }]))
+    // Some faults wait for a moment, so they may hit in another order than that of the plan.
+    injections: faults
+      .flatMap(({ planned, injection }) =>
+        injection === undefined ? [] : [{ kind: planned.fault.kind, ...injection }],
+      )
       .sort((a, b) => a.from - b.from),
   };
   const measured = new Map<string, Distribution>();

@@ -4,7 +4,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import type { Complexity } from "../../topologies/definition/topology.ts";
 import type { TraceKind } from "../events.ts";
 import type { Fault } from "../faults/fault.ts";
-import type { StrikeReport } from "../faults/fault-report.ts";
+import type { InjectionReport } from "../faults/fault-report.ts";
 import type { FullLoad } from "../load/load.ts";
 import type { RecordedOperation } from "../clients/operation-log.ts";
 import type { WorldCounters } from "./costs.ts";
@@ -43,8 +43,8 @@ export interface MeasuredRun {
   readonly registers: readonly Operation[];
   /** What nodes, clients and operators traced: at least the kinds of events that groups observe. */
   readonly observed: readonly TraceRecord[];
-  /** The planned faults that struck, in order of time. */
-  readonly strikes: readonly (StrikeReport & { readonly kind: Fault["kind"] })[];
+  /** The planned faults that were injected, in order of time. */
+  readonly injections: readonly (InjectionReport & { readonly kind: Fault["kind"] })[];
   /** True time of the healing; undefined when there was none. */
   readonly healedAt: number | undefined;
   /** Whether the final reads were made in a cluster that has not recovered from the loss of a disk. Default false. */

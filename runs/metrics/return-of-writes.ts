@@ -15,12 +15,12 @@ export const returnOfWrites: MetricGroup = {
     // first attempt. Without a value, writes did not work again before the load ended.
     { name: "write-return-time", unit: "ns", better: "lower" },
   ],
-  measure({ load, repeatsUntilSuccess = false, operations, all, strikes: [strike] }: MeasuredRun, add) {
-    if (strike === undefined || (load === undefined && !repeatsUntilSuccess)) return;
-    const writes = operations.filter(({ readOnly, invoked }) => !readOnly && invoked >= strike.from);
+  measure({ load, repeatsUntilSuccess = false, operations, all, injections: [injection] }: MeasuredRun, add) {
+    if (injection === undefined || (load === undefined && !repeatsUntilSuccess)) return;
+    const writes = operations.filter(({ readOnly, invoked }) => !readOnly && invoked >= injection.from);
     const retried = new Set(all.filter(({ outcome }) => outcome !== "ok").flatMap(({ request }) => request ?? []));
-    const returned = load === undefined ? findLastSuccess(writes) : returnOf(writes, retried, strike.from, load);
-    if (returned !== undefined) add("write-return-time", returned - strike.from);
+    const returned = load === undefined ? findLastSuccess(writes) : returnOf(writes, retried, injection.from, load);
+    if (returned !== undefined) add("write-return-time", returned - injection.from);
   },
 };
 

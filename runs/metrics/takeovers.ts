@@ -2,7 +2,7 @@ import type { TraceRecord } from "../../sim/trace.ts";
 import { isEvent } from "../events.ts";
 import type { MeasuredRun, MetricGroup } from "./metric.ts";
 
-type Strike = MeasuredRun["strikes"][number];
+type Injection = MeasuredRun["injections"][number];
 
 /** Measures the failovers that the faults of a load cause. Faults that overlap count as one, which begins with the first. */
 export const takeovers: MetricGroup = {
@@ -15,9 +15,9 @@ export const takeovers: MetricGroup = {
     { name: "takeovers/", unit: "count", better: "lower" },
   ],
   observes: ["became-leader", "epoch-began", "role-changed", "supervisor-step", "operator-step"],
-  measure({ load, strikes, observed }, add) {
+  measure({ load, injections, observed }, add) {
     if (load === undefined) return;
-    const firsts = strikes.filter((strike, at) => !overlaps(strikes[at - 1], strike));
+    const firsts = injections.filter((injection, at) => !overlaps(injections[at - 1], injection));
     for (const [at, { kind, from, hosts }] of firsts.entries()) {
       const until = firsts[at + 1]?.from ?? Infinity;
       // The group that stores a lease elects a leader too, but that one does not take over the data.
@@ -35,7 +35,7 @@ export const takeovers: MetricGroup = {
   },
 };
 
-function overlaps(earlier: Strike | undefined, { from }: Strike): boolean {
+function overlaps(earlier: Injection | undefined, { from }: Injection): boolean {
   return earlier !== undefined && from <= earlier.to;
 }
 

@@ -5,7 +5,7 @@ import type { Scenario } from "../scenario.ts";
 
 /**
  * Lets a scenario's faults for a replica ask for another machine than the primary's. Behind an application, a database
- * may have no replica, and those faults would all strike the database. Other designs keep their plans, because both
+ * may have no replica, and those faults would all hit the database. Other designs keep their plans, because both
  * roles mean the same there.
  */
 export function withAnotherMachine(scenario: Scenario, design: Topology): Scenario {

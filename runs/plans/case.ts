@@ -61,7 +61,7 @@ export interface Case {
   };
   /** The file of the user's scenario that drew the plan, if it is known. */
   readonly scenarioFile?: string;
-  /** The places in `plan.faults` of the faults that did not strike even in the failing run. Default none. */
+  /** The places in `plan.faults` of the faults that did not hit even in the failing run. Default none. */
   readonly idleFaults?: readonly number[];
   /** The fingerprint of its run in that build. */
   readonly fingerprint: string;

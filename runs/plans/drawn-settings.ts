@@ -1,5 +1,5 @@
 /**
- * Draws the settings that a design declares, and returns them to their usual values. A plan holds the drawn values in
+ * Draws the settings that a design declares, and returns them to their default values. A plan holds the drawn values in
  * its `cluster`, like those that a scenario chooses, and lists their names in `drawnSettings`.
  */
 
@@ -54,7 +54,7 @@ export function withDrawnSettings(scenario: Scenario, { settings = {} }: Topolog
 }
 
 /**
- * Half of the plans keep the usual values. The others get about half of the extremes, because a rare state often needs
+ * Half of the plans keep the default values. The others get about half of the extremes, because a rare state often needs
  * several small limits, whereas with all at once one would hide the effect of another.
  */
 function drawSettings(plan: DrawnPlan, groups: readonly Group[], random: (name: string) => RandomStream): DrawnPlan {
@@ -79,7 +79,7 @@ export interface ChosenSettings {
   readonly drawn: readonly DrawnSettings[];
 }
 
-/** Chooses the smallest extreme of each number that has one below its usual value. Those make compactions frequent. */
+/** Chooses the smallest extreme of each number that has one below its default value. Those make compactions frequent. */
 export function chooseSmallestSettings({ settings = {} }: Pick<Topology, "settings">): ChosenSettings {
   const groups = groupsOf("settings", settings).flatMap(({ members }) => {
     const { usual, extremes } = (members[0] as Group["members"][number])[1];
@@ -97,8 +97,8 @@ export function chooseSmallestSettings({ settings = {} }: Pick<Topology, "settin
   };
 }
 
-/** Returns a plan in which these of its `drawnSettings` have their usual values. */
-export function withUsualSettings(plan: Plan, undone: readonly DrawnSettings[]): Plan {
+/** Returns a plan in which these of its `drawnSettings` have their default values. */
+export function withDefaultSettings(plan: Plan, undone: readonly DrawnSettings[]): Plan {
   const { drawnSettings = [], ...rest } = plan;
   let { cluster } = plan;
   for (const { in: place, names } of undone) {
@@ -138,5 +138,5 @@ export function withoutUndeclaredSettings(plan: Plan, design: Topology): Plan {
     const values = valuesOfDrawn(drawn, plan.cluster, design).filter(({ usual }) => usual === undefined);
     return values.length === 0 ? [] : { in: drawn.in, names: values.map(({ name }) => name) };
   });
-  return undeclared.length === 0 ? plan : withUsualSettings(plan, undeclared);
+  return undeclared.length === 0 ? plan : withDefaultSettings(plan, undeclared);
 }

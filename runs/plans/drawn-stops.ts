@@ -18,8 +18,8 @@ const SAVING_CALLS = ["pwrite", "fsync", "rename", "unlink"] as const;
 
 export function withGracefulStops(scenario: Scenario, design: Topology): Scenario {
   if (scenario.drawsSettings !== true || realProgramOf(design)?.gracefulStop === undefined) return scenario;
-  // A stop that cannot strike is only added, so that the result names it and the plan keeps all its crashes.
-  const canStrike = findStopTimeout(design) !== undefined && toleratesKind(design.faultModel, STOP.kind);
+  // A stop that cannot hit is only added, so that the result names it and the plan keeps all its crashes.
+  const canInject = findStopTimeout(design) !== undefined && toleratesKind(design.faultModel, STOP.kind);
   return {
     ...scenario,
     plan(streams, seed) {
@@ -27,7 +27,7 @@ export function withGracefulStops(scenario: Scenario, design: Topology): Scenari
       const { faults = [], unbounded = false } = plan;
       const random = streams("graceful-stops");
       if (faults.length === 0 || unbounded || !random.chance(1, STOPS_ONE_IN)) return plan;
-      return { ...plan, faults: [...(canStrike ? replaceCrashes(random, faults) : faults), drawStop(random, faults)] };
+      return { ...plan, faults: [...(canInject ? replaceCrashes(random, faults) : faults), drawStop(random, faults)] };
     },
   };
 }
@@ -45,7 +45,7 @@ function drawStop(random: RandomStream, others: readonly PlannedFault[]): Planne
 
 /**
  * Turns half of the crashes into stops, because a scenario aims its crashes at busy moments and reads the data after
- * them. Some of these crashes then strike the shutdown instead.
+ * them. Some of these crashes then hit the shutdown instead.
  */
 function replaceCrashes(random: RandomStream, faults: readonly PlannedFault[]): PlannedFault[] {
   return faults.flatMap((planned, place) => {

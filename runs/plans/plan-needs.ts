@@ -51,8 +51,8 @@ function hasStrictDisk({ disks }: Plan, design: DesignDisk): boolean {
 function soften(planned: PlannedFault, need: Need): PlannedFault[] {
   if (planned.fault.kind === "short-transfer" && need === "strict-posix")
     return [{ ...planned, fault: { ...planned.fault, followsLinux: true } }];
-  const { crash, failsCalls, strikes } = definitionOf(planned.fault.kind);
-  const mayEndNode = (crash === true || failsCalls === true) && strikes !== "disk-server";
+  const { crash, failsCalls, injections } = definitionOf(planned.fault.kind);
+  const mayEndNode = (crash === true || failsCalls === true) && injections !== "disk-server";
   if (need === "kill-or-network" || !mayEndNode) return [];
   const { mount: _, ...on } = planned.on;
   return [{ ...planned, on, fault: { kind: "kill" } }];

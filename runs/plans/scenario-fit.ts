@@ -34,7 +34,7 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
     fault.kind === "operator"
       ? design.actions.some(({ name }) => name === fault.action)
       : realProgramOf(design)?.unsupportedFaults?.includes(fault.kind) !== true;
-  let [hasOperations, hasFaults, canStrike] = [false, false, false];
+  let [hasOperations, hasFaults, canInject] = [false, false, false];
   for (const plan of firstPlans(fitToOperations(scenario, design), design.id)) {
     // A load needs a prepared database, and a design does not declare whether it can prepare one.
     if (plan.load !== undefined) return false;
@@ -42,8 +42,8 @@ export function canRun(scenario: Scenario, design: Topology): boolean {
     if (plan.resentRequests !== undefined && design.isIdempotent === undefined) return false;
     hasOperations ||= missingOperations(plan, design).length === 0;
     hasFaults ||= plan.faults.length > 0;
-    canStrike ||= plan.faults.some(isPossible);
-    if (hasOperations && canStrike) return true;
+    canInject ||= plan.faults.some(isPossible);
+    if (hasOperations && canInject) return true;
   }
   return hasOperations && !hasFaults;
 }

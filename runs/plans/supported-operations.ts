@@ -27,7 +27,7 @@ export function missingOperations({ clients, load }: Plan, design: Declared): st
 
 /**
  * Removes the steps that a design does not support. Their pauses stay, so that clients are still busy when the faults
- * strike. So do clients without any step left, because their places in the plan name them in histories.
+ * hit. So do clients without any step left, because their places in the plan name them in histories.
  */
 export function supportedPlan(plan: Plan, design: Declared): Plan {
   if (supportsAll(plan, design)) return plan;

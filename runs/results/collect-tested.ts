@@ -99,7 +99,7 @@ function countAllowedFaults(faults: readonly FaultReport[], topology: Topology, 
   const { nodes } = topology.place(cluster);
   return faults
     .filter(({ planned, fate, beyond }) => fate === "fired" && !beyond && planned.fault.kind !== "operator")
-    .filter(({ strike }) => nodes.some(({ name }) => strike?.hosts.includes(name))).length;
+    .filter(({ injection }) => nodes.some(({ name }) => injection?.hosts.includes(name))).length;
 }
 
 /** Counts a broken promise as judged. If a row of its property is judged already, the finding belongs to that row. */
@@ -145,13 +145,13 @@ interface Attempts {
   succeeded: number;
 }
 
-function missOf({ planned, fate, strike }: FaultReport, design: Topology): MissedFaults | undefined {
+function missOf({ planned, fate, injection }: FaultReport, design: Topology): MissedFaults | undefined {
   if (fate === "fired" || planned.optional === true) return undefined;
   const { fault, on } = planned;
   const { roles, actions } = design;
   const missed = (reason: MissReason, lacks = ""): MissedFaults => ({ class: fault.kind, reason, lacks, count: 1 });
   const program = programOfFault(fault);
-  if (fate === "vain" && strike === undefined && program !== undefined) return missed("no-program", program);
+  if (fate === "vain" && injection === undefined && program !== undefined) return missed("no-program", program);
   if (fate !== "inapplicable") return missed(fate);
   if (realProgramOf(design)?.unsupportedFaults?.includes(fault.kind) === true) return missed("unsupported");
   if (fault.kind === "operator" && !actions.some(({ name }) => name === fault.action)) {

@@ -43,9 +43,9 @@ export type Gap =
    * not erase. A real program has no such variable, so no crash has put its data to the test.
    */
   | { readonly kind: "never-stored"; readonly property: string; readonly ofProgram?: true }
-  /** A server keeps clients' data in these folders outside its disk, where no fault strikes it. */
+  /** A server keeps clients' data in these folders outside its disk, where no fault hits it. */
   | { readonly kind: "outside-disk"; readonly folders: readonly string[] }
-  /** No fault of any class struck, or no upgrade. There is one such gap for each class. */
+  /** No fault of any class hit, or no upgrade. There is one such gap for each class. */
   | {
       readonly kind: "fault-never-fired";
       readonly class: string;
@@ -134,15 +134,15 @@ function findCountedGaps({ faults, tested }: Pick<Counts, "faults" | "tested">):
   const isOwn = (fault: { readonly class: string }): boolean =>
     tested.messages === undefined || fault.class === "held-messages";
   const isUpgrade = (fault: { readonly class: string }): boolean => fault.class === "upgrade";
-  // Runs without their upgrades have tested only the old build, whatever other faults struck.
+  // Runs without their upgrades have tested only the old build, whatever other faults hit.
   const withoutUpgrade = faultGaps(faults.filter(isUpgrade), tested.missedFaults.filter(isUpgrade));
   const withheld = tested.missedFaults.filter(({ reason }) => reason === "withheld");
-  // If a design has refused every fault for its nodes, those that struck beyond its model cannot replace them.
+  // If a design has refused every fault for its nodes, those that hit beyond its model cannot replace them.
   const withoutAllowed = tested.allowedFaults === 0 ? faultGaps([], withheld) : [];
   const withoutAny = faultGaps(faults.filter(isOwn), tested.missedFaults.filter(isOwn));
-  const unstruck = [withoutUpgrade, withoutAny, withoutAllowed].find((gaps) => gaps.length > 0) ?? [];
+  const unaffected = [withoutUpgrade, withoutAny, withoutAllowed].find((gaps) => gaps.length > 0) ?? [];
   // If no operation succeeded, that is also why no promise was judged.
-  return [...(operations.length > 0 ? operations : promiseGaps(tested)), ...unstruck];
+  return [...(operations.length > 0 ? operations : promiseGaps(tested)), ...unaffected];
 }
 
 /** The outcome for the data is missing while the judge still works it out. */

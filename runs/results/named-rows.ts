@@ -91,8 +91,8 @@ export function settleRows(
 function settleFault({ ifApplicable, ...row }: OwedRow, faults: readonly FaultReport[]): LedgerRow[] {
   const own = faults.filter(({ planned }) => isOfRow(planned, row));
   const done = own.filter(({ fate }) => fate === "fired").length >= (row.times ?? 1);
-  const isImpossible = ({ fate, strike }: FaultReport): boolean =>
-    fate === "inapplicable" || fate === "withheld" || (fate === "vain" && strike === undefined);
+  const isImpossible = ({ fate, injection }: FaultReport): boolean =>
+    fate === "inapplicable" || fate === "withheld" || (fate === "vain" && injection === undefined);
   return own.length === 0 || (ifApplicable && !done && own.some(isImpossible)) ? [] : [{ ...row, done }];
 }
 

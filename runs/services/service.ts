@@ -52,7 +52,7 @@ type Handlers = {
 };
 
 /**
- * Runs a service that a design has asked for. No fault strikes its machine, so it keeps its data in memory.
+ * Runs a service that a design has asked for. No fault hits its machine, so it keeps its data in memory.
  *
  * @param onStored called after each put that outlasts its node's session
  * @param items the data with which the service begins, and which it changes

@@ -7,7 +7,9 @@ import type { RunReport } from "../run.ts";
  * was, so a race survives this cut, although it seldom survives any other.
  */
 export function cutPlanAfter(plan: Plan, { operations, faults }: RunReport, time: number): Plan {
-  const later = new Set(faults.flatMap(({ planned, strike }) => ((strike?.from ?? Infinity) > time ? planned : [])));
+  const later = new Set(
+    faults.flatMap(({ planned, injection }) => ((injection?.from ?? Infinity) > time ? planned : [])),
+  );
   return {
     ...plan,
     clients: plan.clients.map((client, place) => {

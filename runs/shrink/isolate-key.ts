@@ -1,5 +1,5 @@
 import type { Plan } from "../plans/plan.ts";
-import { listKeys } from "./course.ts";
+import { listKeys } from "./cut-by-time-and-key.ts";
 
 /** Whether a plan looks like an item of the checklist that tries several requests of an application, one after another. */
 export function hasRounds({ clients, faults }: Plan): boolean {

@@ -83,10 +83,10 @@ export class RecoveryWatch {
     return leaders.find((node) => replicas.includes(node));
   }
 
-  /** A fault that waits for a step gets one whole wait for it. One that has struck must be over, or outlast the wait. */
-  private isPending({ planned: { at, lasts, fault }, fate, strike }: FaultReport): boolean {
-    if (strike === undefined) return fate === "not-due" && at >= this.ends.previous && at <= this.now;
-    return strike.to === Infinity && (fault.kind === "operator" || at + lasts < this.ends.present);
+  /** A fault that waits for a step gets one whole wait for it. One that has hit must be over, or outlast the wait. */
+  private isPending({ planned: { at, lasts, fault }, fate, injection }: FaultReport): boolean {
+    if (injection === undefined) return fate === "not-due" && at >= this.ends.previous && at <= this.now;
+    return injection.to === Infinity && (fault.kind === "operator" || at + lasts < this.ends.present);
   }
 
   /** The nodes that clients do not ask, such as coordinators, store no changes. */

@@ -1,19 +1,19 @@
-/** Plans what makes a server use its disk. The survey and the items use the same steps, so they see the same calls. */
+/** Plans what makes a server use its disk. The profile and the items use the same steps, so they see the same calls. */
 
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { WRITE_CUT } from "../../runs/faults/trigger.ts";
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
-import type { SurveyedDesign } from "../survey/design-survey.ts";
+import type { ProfiledDesign } from "../profile/design-profile.ts";
 import type { Duration, Fault, WorkloadKind } from "../kit.ts";
-import { SURVEYED_KEYS } from "../storage-faults/survey.ts";
+import { PROFILED_KEYS } from "../storage-faults/profile.ts";
 import {
   chooseMildestCrash,
   getMainWorkload,
   getsLargeValues,
   hasRegisterOperation,
   toleratesOnAll,
-} from "./course.ts";
-import type { Course } from "./course.ts";
+} from "./item-plan.ts";
+import type { ItemPlan } from "./item-plan.ts";
 import type { Timing } from "../definition/plan-builder.ts";
 
 /**
@@ -42,7 +42,7 @@ const SMALLEST_RECORD = 16;
 /** Cuts each write that crosses the boundary of a page, as a full disk or a kill does on Linux. */
 export const CUT_BETWEEN_PAGES: Fault = { kind: "short-transfer", perMillion: 1_000_000, followsLinux: true };
 
-export function listChanges(design: SurveyedDesign): Change[] {
+export function listChanges(design: ProfiledDesign): Change[] {
   const ofRegisters = (["delete", "cas"] as const).filter((op) => hasRegisterOperation(design, op));
   return ["overwrite", "insert", ...ofRegisters, ...supportedWorkloads(design).slice(1)];
 }
@@ -53,31 +53,31 @@ export function hasValue(change: Change): boolean {
 }
 
 /** Plans what a change needs before, and returns the function that plans the change itself. */
-export function prepareChange(course: Course, change: Change, bytes: number): () => void {
-  const key = course.createKey();
+export function prepareChange(builder: ItemPlan, change: Change, bytes: number): () => void {
+  const key = builder.createKey();
   // Two values of the same size differ only in their first bytes, so a mixture of them would not show.
-  if (change === "overwrite") course.write(key, Math.max(0, bytes - OVERWRITE_GROWTH));
-  if (change === "grow" || change === "delete") course.write(key, Math.floor(bytes / 2));
+  if (change === "overwrite") builder.write(key, Math.max(0, bytes - OVERWRITE_GROWTH));
+  if (change === "grow" || change === "delete") builder.write(key, Math.floor(bytes / 2));
   const isPlain = change === "overwrite" || change === "grow" || change === "insert";
-  const workload = isPlain ? getMainWorkload(course.design) : change;
+  const workload = isPlain ? getMainWorkload(builder.design) : change;
   return () => {
-    if (workload === "delete") return course.perform({ op: "delete", key });
+    if (workload === "delete") return builder.perform({ op: "delete", key });
     if (workload === "cas") {
-      course.lastKey = key;
-      return course.perform({ op: "cas", key, from: null, to: `v${course.createSerial()}`, bytes });
+      builder.lastKey = key;
+      return builder.perform({ op: "cas", key, from: null, to: `v${builder.createSerial()}`, bytes });
     }
     if (workload !== "list-append")
-      return course.perform(course.createChange(key, bytes, workload), undefined, workload);
-    const keys = [key, ...Array.from({ length: APPENDS_IN_BATCH - 1 }, () => course.createKey())];
-    const steps = keys.map((each) => ["append", each, course.createSerial()] as const);
-    course.perform({ op: "txn", steps }, undefined, workload);
+      return builder.perform(builder.createChange(key, bytes, workload), undefined, workload);
+    const keys = [key, ...Array.from({ length: APPENDS_IN_BATCH - 1 }, () => builder.createKey())];
+    const steps = keys.map((each) => ["append", each, builder.createSerial()] as const);
+    builder.perform({ op: "txn", steps }, undefined, workload);
   };
 }
 
 /** Makes one change of each further workload. Unlike a register, those show a change that a recovery applies twice. */
-export function changeOtherWorkloads(course: Course): void {
-  for (const workload of supportedWorkloads(course.design).slice(1))
-    course.perform(course.createChange(course.createKey(), undefined, workload), undefined, workload);
+export function changeOtherWorkloads(builder: ItemPlan): void {
+  for (const workload of supportedWorkloads(builder.design).slice(1))
+    builder.perform(builder.createChange(builder.createKey(), undefined, workload), undefined, workload);
 }
 
 /**
@@ -87,32 +87,32 @@ export function changeOtherWorkloads(course: Course): void {
  * @param doomed keys that are deleted one by one, at equal distances between the writes
  */
 export function fill(
-  course: Course,
+  builder: ItemPlan,
   { writes, keys, bytes }: Filling,
-  wait: Duration = course.period,
+  wait: Duration = builder.period,
   doomed: readonly string[] = [],
 ): void {
   const count = Math.min(keys, writes);
   const names =
-    keys > SURVEYED_KEYS ? Array.from({ length: count }, () => course.createKey()) : course.reuseKeys(count);
+    keys > PROFILED_KEYS ? Array.from({ length: count }, () => builder.createKey()) : builder.reuseKeys(count);
   const distance = Math.ceil(writes / (doomed.length + 1));
-  course.write(names[0], bytes);
+  builder.write(names[0], bytes);
   for (let place = 1; place < writes; place++) {
-    const operation = course.createChange(names[place % names.length] as string, bytes);
-    course.addStep({ wait, untilFault: true, operation });
+    const operation = builder.createChange(names[place % names.length] as string, bytes);
+    builder.addStep({ wait, untilFault: true, operation });
     const key = place % distance === 0 ? doomed[place / distance - 1] : undefined;
-    if (key !== undefined) course.addStep({ wait, untilFault: true, operation: { op: "delete", key } });
+    if (key !== undefined) builder.addStep({ wait, untilFault: true, operation: { op: "delete", key } });
   }
-  course.now += (writes + doomed.length) * (wait + course.period);
+  builder.now += (writes + doomed.length) * (wait + builder.period);
 }
 
 /**
  * Writes the keys that {@link fill} will delete. Whenever a compaction begins, one of them then has its value in an old
  * file and its deletion in a new one, which the compaction must drop together.
  */
-export function writeDoomedKeys(course: Course, { writes }: Filling): string[] {
-  const count = hasRegisterOperation(course.design, "delete") ? Math.min(MAX_DOOMED_KEYS, Math.floor(writes / 4)) : 0;
-  return Array.from({ length: count }, () => course.write(undefined, SMALLEST_RECORD));
+export function writeDoomedKeys(builder: ItemPlan, { writes }: Filling): string[] {
+  const count = hasRegisterOperation(builder.design, "delete") ? Math.min(MAX_DOOMED_KEYS, Math.floor(writes / 4)) : 0;
+  return Array.from({ length: count }, () => builder.write(undefined, SMALLEST_RECORD));
 }
 
 /**
@@ -120,34 +120,34 @@ export function writeDoomedKeys(course: Course, { writes }: Filling): string[] {
  *
  * @param valueBytes the largest size of a value that the server takes
  */
-export function choosePageFilling(design: SurveyedDesign, valueBytes: number): Filling {
+export function choosePageFilling(design: ProfiledDesign, valueBytes: number): Filling {
   const bytes = getsLargeValues(design) ? valueBytes : SMALLEST_RECORD;
   return { writes: Math.floor(PAGE_BYTES / bytes) + 1, keys: Infinity, bytes };
 }
 
 /** The process is killed in the first write that crosses the boundary of a page, if one comes in time. */
-export function killBetweenPages(course: Course, within: Duration, timing: Timing = {}): void {
-  course.strike(CUT_BETWEEN_PAGES, within, timing);
-  course.crash({ kind: "kill" }, { ...timing, afterPrevious: true, trigger: { step: WRITE_CUT, nth: 1 } });
+export function killBetweenPages(builder: ItemPlan, within: Duration, timing: Timing = {}): void {
+  builder.injectIntoStores(CUT_BETWEEN_PAGES, within, timing);
+  builder.crash({ kind: "kill" }, { ...timing, afterPrevious: true, trigger: { step: WRITE_CUT, nth: 1 } });
 }
 
 /** The process dies after its next write, before it can write the rest that `cut` may have left. */
-export function tearWrite(course: Course, cut: Fault, timing: Timing): void {
+export function tearWrite(builder: ItemPlan, cut: Fault, timing: Timing): void {
   const trigger = { step: { call: "pwrite", edge: "ends" }, nth: 1 } as const;
-  course.strike(cut, course.period, timing);
-  course.crash({ kind: "kill" }, { ...timing, afterPrevious: true, trigger });
+  builder.injectIntoStores(cut, builder.period, timing);
+  builder.crash({ kind: "kill" }, { ...timing, afterPrevious: true, trigger });
 }
 
 /** Kills the nodes between a write and its sync if possible, and reads what their recovery has made of that write. */
-export function killBeforeSync(course: Course): void {
-  if (!writesEachChange(course)) return course.restart();
-  course.crash({ kind: "kill" }, { trigger: { step: { call: "pwrite", edge: "ends" }, nth: 1 } });
-  const key = course.write();
-  course.awaitRecovery();
-  course.perform(course.createRead(key));
+export function killBeforeSync(builder: ItemPlan): void {
+  if (!writesEachChange(builder)) return builder.restart();
+  builder.crash({ kind: "kill" }, { trigger: { step: { call: "pwrite", edge: "ends" }, nth: 1 } });
+  const key = builder.write();
+  builder.awaitRecovery();
+  builder.perform(builder.createRead(key));
 }
 
-function writesEachChange({ speeds: { storage } }: Course): boolean {
+function writesEachChange({ speeds: { storage } }: ItemPlan): boolean {
   return storage.working.some(({ call, count }) => call === "pwrite" && 2 * count >= storage.writes);
 }
 
@@ -156,17 +156,17 @@ function writesEachChange({ speeds: { storage } }: Course): boolean {
  *
  * @param addFaults adds the faults that wait for this crash
  */
-export function crashInWrite(course: Course, addFaults?: () => void): void {
-  const { design } = course;
-  if (writesEachChange(course) && toleratesOnAll(design, "short-transfer") && toleratesOnAll(design, "kill")) {
-    tearWrite(course, CUT_BETWEEN_PAGES, { trigger: { step: { call: "pwrite", edge: "begins" }, nth: 1 } });
+export function crashInWrite(builder: ItemPlan, addFaults?: () => void): void {
+  const { design } = builder;
+  if (writesEachChange(builder) && toleratesOnAll(design, "short-transfer") && toleratesOnAll(design, "kill")) {
+    tearWrite(builder, CUT_BETWEEN_PAGES, { trigger: { step: { call: "pwrite", edge: "begins" }, nth: 1 } });
     addFaults?.();
-    course.write(course.createKey(), getsLargeValues(design) ? OVER_A_PAGE : undefined);
+    builder.write(builder.createKey(), getsLargeValues(design) ? OVER_A_PAGE : undefined);
     // A server may refuse so large a value without a write, and the kill must still come.
-    course.addStep({ wait: 0, untilFault: true, operation: course.createChange(course.createKey()) });
+    builder.addStep({ wait: 0, untilFault: true, operation: builder.createChange(builder.createKey()) });
     return;
   }
   const crash = chooseMildestCrash(design);
-  if (crash !== undefined) course.crash(crash);
+  if (crash !== undefined) builder.crash(crash);
   addFaults?.();
 }

@@ -3,19 +3,19 @@
 import { drawFaultOf } from "../../runs/faults/draw-faults.ts";
 import { findRarestNeed, needOfKind } from "../../runs/faults/needs.ts";
 import { COMMON_FAULTS, listDrawnKinds, tolerates, type DrawnKind } from "../../topologies/definition/fault-model.ts";
-import type { SurveyedDesign } from "../survey/design-survey.ts";
+import type { ProfiledDesign } from "../profile/design-profile.ts";
 import type { Fault, RandomStream } from "../kit.ts";
-import { isReplicated } from "../survey/node-roles.ts";
-import type { Course } from "./course.ts";
+import { isReplicated } from "../profile/node-roles.ts";
+import type { ItemPlan } from "./item-plan.ts";
 import type { Item, Subject } from "./item.ts";
-import { ClusterCourse } from "./replication/cluster-course.ts";
+import { ClusterPlan } from "./replication/cluster-plan.ts";
 import { ALWAYS } from "../schedules/schedule.ts";
 import { relyOn } from "./replication/reliance.ts";
 
 /** However many kinds an adapter adds, they must leave room for its other questions among the first five runs. */
 const MAX_ITEMS = 2;
 
-export function listAddedKinds({ faultModel }: SurveyedDesign): DrawnKind[] {
+export function listAddedKinds({ faultModel }: ProfiledDesign): DrawnKind[] {
   const common = tolerates(...COMMON_FAULTS).within;
   return listDrawnKinds(faultModel).filter((kind) => !common.has(kind));
 }
@@ -36,32 +36,32 @@ export function listAddedFaultItems(subject: Subject): Item[] {
       rank: 0,
       isDeclared: true,
       needs: findRarestNeed(own.map(needOfKind)),
-      plan(course) {
-        if (!isReplicated(subject)) return injectEach(course, own);
-        const cluster = new ClusterCourse(course, subject);
+      plan(builder) {
+        if (!isReplicated(subject)) return injectEach(builder, own);
+        const cluster = new ClusterPlan(builder, subject);
         // All kinds go to one node, because a fault model may allow damage to only one node in a run.
         const node = cluster.chooseReplica();
-        course.node = node.subject;
-        course.sharesMachine = true;
-        injectEach(course, own);
-        relyOn(cluster, node, () => cluster.readBack([node], course.listReads()));
+        builder.node = node.subject;
+        builder.sharesMachine = true;
+        injectEach(builder, own);
+        relyOn(cluster, node, () => cluster.readBack([node], builder.listReads()));
       },
     };
   });
 }
 
 /** Clients write during each fault. The node then restarts, because only then does a server read most of its files. */
-function injectEach(course: Course, kinds: readonly DrawnKind[]): void {
-  course.strikesOneNode = true;
+function injectEach(builder: ItemPlan, kinds: readonly DrawnKind[]): void {
+  builder.targetsOneNode = true;
   for (const kind of kinds) {
-    course.writeOldData();
-    const end = course.now + course.outage + course.patience;
-    course.strike(drawAddedFault(course.random, kind), end - course.now);
-    course.now += course.period;
-    course.writeOldData();
-    course.now = Math.max(course.now, end);
-    course.awaitRecovery();
-    course.restart();
+    builder.writeOldData();
+    const end = builder.now + builder.outage + builder.patience;
+    builder.injectIntoStores(drawAddedFault(builder.random, kind), end - builder.now);
+    builder.now += builder.period;
+    builder.writeOldData();
+    builder.now = Math.max(builder.now, end);
+    builder.awaitRecovery();
+    builder.restart();
   }
-  course.writeOldData();
+  builder.writeOldData();
 }

@@ -1,8 +1,8 @@
-/** Chooses, among the disk calls that a survey has seen, those at which the checklist injects its faults. */
+/** Chooses, among the disk calls that a profile has seen, those at which the checklist injects its faults. */
 
 import { isAwaited, type CallStep } from "../../runs/faults/trigger.ts";
 import type { DiskCall } from "../../sim/fs/disk-fault.ts";
-import { selectSimilarFiles } from "../storage-faults/survey.ts";
+import { selectSimilarFiles } from "../storage-faults/profile.ts";
 
 /** A kind of call on a kind of file. */
 export type CallKind = Omit<CallStep, "edge">;

@@ -1,4 +1,4 @@
-/** Plans each kind of change that a design has. The survey and the items use the same steps, so they see the same requests. */
+/** Plans each kind of change that a design has. The profile and the items use the same steps, so they see the same requests. */
 
 import { definitionOfOperation, PLANNED_NAMES, type OperationName } from "../../runs/plans/operation-table.ts";
 import type { ClientWorkload, PlannedOperation } from "../../runs/plans/plan.ts";
@@ -20,7 +20,7 @@ export interface ChangeKind {
 }
 
 /** A kind of change that has succeeded. */
-export interface SurveyedChange extends ChangeKind {
+export interface ProfiledChange extends ChangeKind {
   /** How often the application has written to its connections; see `REQUEST_SENT`. */
   readonly requests: number;
 }
@@ -37,7 +37,7 @@ export function listChangeKinds(design: Declared): ChangeKind[] {
 }
 
 /** A change that sends as many requests for a key with data as for a new key probably runs the same code for both. */
-export function hasOwnPath(change: SurveyedChange, all: readonly SurveyedChange[]): boolean {
+export function hasOwnPath(change: ProfiledChange, all: readonly ProfiledChange[]): boolean {
   return all.find(({ op, requests }) => op === change.op && requests === change.requests) === change;
 }
 

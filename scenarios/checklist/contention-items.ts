@@ -6,11 +6,18 @@ import type { Contention } from "../contention/rounds.ts";
 import { MAX_LAG } from "../contention/scenario.ts";
 import { drawTransactions, type TransactionShape } from "../contention/transactions.ts";
 import { drawUpdates, listUpdates } from "../contention/updates.ts";
-import type { Course } from "./course.ts";
+import type { ItemPlan } from "./item-plan.ts";
 import type { Item, Subject } from "./item.ts";
 
 const TRANSACTIONS = 240;
-const USUAL: TransactionShape = { clients: 6, keys: 4, appendsPerKey: 8, longest: 4, pauseOneIn: 1, isOrdered: false };
+const DEFAULT: TransactionShape = {
+  clients: 6,
+  keys: 4,
+  appendsPerKey: 8,
+  longest: 4,
+  pauseOneIn: 1,
+  isOrdered: false,
+};
 
 const SHAPES: readonly (readonly [Item["rank"], Partial<TransactionShape>])[] = [
   [0, {}],
@@ -31,20 +38,21 @@ export function listContentionItems({ design, storage: { writeTime } }: Subject)
   const ofTransactions = shapes.map(([rank, shape]): Item => ({
     rank,
     needs: "no-fault",
-    plan: (course) => follow(course, drawTransactions(course.random, { ...USUAL, ...shape }, TRANSACTIONS, writeTime)),
+    plan: (builder) =>
+      follow(builder, drawTransactions(builder.random, { ...DEFAULT, ...shape }, TRANSACTIONS, writeTime)),
   }));
   const ofUpdates = listUpdates(design).map((update): Item => ({
     rank: shapes.length === 0 ? 0 : 1,
     needs: "no-fault",
-    plan: (course) => follow(course, drawUpdates(course.random, update, writeTime)),
+    plan: (builder) => follow(builder, drawUpdates(builder.random, update, writeTime)),
   }));
   return [...ofTransactions, ...ofUpdates];
 }
 
-function follow(course: Course, { clients, end }: Contention): void {
+function follow(builder: ItemPlan, { clients, end }: Contention): void {
   // An operation may have to wait for the locks of all others.
-  course.patience = REQUEST_TIMEOUT;
-  course.lag = MAX_LAG;
-  for (const { name, workload, steps } of clients) for (const step of steps) course.addStep(step, name, workload);
-  course.now = end;
+  builder.patience = REQUEST_TIMEOUT;
+  builder.lag = MAX_LAG;
+  for (const { name, workload, steps } of clients) for (const step of steps) builder.addStep(step, name, workload);
+  builder.now = end;
 }

@@ -5,7 +5,7 @@ import type { KeptPart } from "../../sim/fs/power-loss/kept-part.ts";
 import type { CallStep } from "../../runs/faults/trigger.ts";
 import { fill, type Filling } from "./activities.ts";
 import type { CallPoint } from "./call-points.ts";
-import type { Course } from "./course.ts";
+import type { ItemPlan } from "./item-plan.ts";
 import type { Timing } from "../definition/plan-builder.ts";
 import {
   aimAt,
@@ -79,18 +79,18 @@ function listPowerLosses(subject: DiskSubject, phase: Phase, point: CallPoint): 
       rank: worsen(best, Number(isLater)),
       needs: chosen.some(([, keeps]) => keeps === "last-name") ? chooseStrictestNeed(subject) : "power-loss",
       aim: describeAim(phase, point, "power-loss"),
-      plan(course) {
+      plan(builder) {
         for (const [edge, keeps] of chosen) {
           enterPhase(
-            course,
+            builder,
             subject,
             phase,
-            (due) => course.crash({ kind: "power-loss", keeps }, aimAt(course, point, edge, due)),
+            (due) => builder.crash({ kind: "power-loss", keeps }, aimAt(builder, point, edge, due)),
             point,
           );
-          course.awaitRecovery();
+          builder.awaitRecovery();
         }
-        writeAndRestart(course);
+        writeAndRestart(builder);
       },
     };
   });
@@ -110,11 +110,11 @@ function createKill(subject: DiskSubject, phase: Phase, point: CallPoint): Item 
     // A sync changes nothing that a kill leaves.
     rank: endsStepOfAction ? 0 : call === "fsync" ? 3 : worsen(best, Number(point.isRepeat)),
     aim: describeAim(phase, point, "kill"),
-    plan(course) {
-      killAfterCall(course, subject, phase, point);
-      writeAndRestart(course);
+    plan(builder) {
+      killAfterCall(builder, subject, phase, point);
+      writeAndRestart(builder);
       if (phase.kind === "compaction" && call !== "fsync" && countRounds(phase) > 1)
-        compactAgain(course, phase.filling);
+        compactAgain(builder, phase.filling);
     },
   };
 }
@@ -122,22 +122,22 @@ function createKill(subject: DiskSubject, phase: Phase, point: CallPoint): Item 
 /** A kill leaves unsynced data in the cache. A recovery that serves it without a sync shows what it can still lose. */
 function listLossesAfterKill(subject: DiskSubject, phase: Phase, point: CallPoint): Item[] {
   if (phase.kind !== "write" || point.kind.call === "fsync") return [];
-  const plan = (course: Course): void => {
-    killAfterCall(course, subject, phase, point);
-    course.perform(course.createRead(course.lastKey));
-    course.losePower();
+  const plan = (builder: ItemPlan): void => {
+    killAfterCall(builder, subject, phase, point);
+    builder.perform(builder.createRead(builder.lastKey));
+    builder.losePower();
   };
   return [{ rank: worsen(1, Number(point.isRepeat)), needs: "power-loss", plan }];
 }
 
-function killAfterCall(course: Course, subject: DiskSubject, phase: Phase, point: CallPoint): void {
-  const addKill = (due: Timing): void => course.crash({ kind: "kill" }, aimAt(course, point, "ends", due));
-  enterPhase(course, subject, phase, addKill, point);
-  course.awaitRecovery();
+function killAfterCall(builder: ItemPlan, subject: DiskSubject, phase: Phase, point: CallPoint): void {
+  const addKill = (due: Timing): void => builder.crash({ kind: "kill" }, aimAt(builder, point, "ends", due));
+  enterPhase(builder, subject, phase, addKill, point);
+  builder.awaitRecovery();
 }
 
 /** The next compaction meets what the interrupted one has left. With smaller values, it overwrites only a part of that. */
-function compactAgain(course: Course, filling: Filling): void {
-  fill(course, withReserve({ ...filling, bytes: Math.floor((2 * filling.bytes) / 3) }));
-  course.restart();
+function compactAgain(builder: ItemPlan, filling: Filling): void {
+  fill(builder, withReserve({ ...filling, bytes: Math.floor((2 * filling.bytes) / 3) }));
+  builder.restart();
 }

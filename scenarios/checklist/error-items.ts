@@ -9,7 +9,7 @@ import { PARTIAL_WRITES } from "../storage-faults/faults.ts";
 import { choosePageFilling, CUT_BETWEEN_PAGES, fill, hasValue, killBetweenPages, tearWrite } from "./activities.ts";
 import type { Filling } from "./activities.ts";
 import { isSameFile, type CallPoint } from "./call-points.ts";
-import { chooseHardestCrash, getsLargeValues, toleratesOnAll, type Course } from "./course.ts";
+import { chooseHardestCrash, getsLargeValues, toleratesOnAll, type ItemPlan } from "./item-plan.ts";
 import type { Timing } from "../definition/plan-builder.ts";
 import { aimAt, describeAim, enterPhase, worsen, writeAndRestart, type Item, type DiskSubject } from "./item.ts";
 import type { Phase } from "./phases.ts";
@@ -29,7 +29,7 @@ interface Aim {
 type Sequel = "read" | "writes";
 
 /** Adds the faults that kill a process in the middle of a write. */
-type Tear = (course: Course, timing: Timing) => void;
+type Tear = (builder: ItemPlan, timing: Timing) => void;
 
 const ONCE = { perMillion: 1_000_000, times: 1 } as const;
 /** An error lasts for this many operations, so that a full disk refuses the next writes too. */
@@ -46,9 +46,9 @@ const RANK_OF_PHASE: Readonly<Record<Phase["kind"], Item["rank"]>> = {
   "first-start": 3,
 };
 
-function listAims({ phases }: DiskSubject, isStruck: (point: CallPoint) => boolean): Aim[] {
+function listAims({ phases }: DiskSubject, isAffected: (point: CallPoint) => boolean): Aim[] {
   return phases.flatMap((phase) =>
-    phase.points.filter((point) => isStruck(point) && !isCovered(phase, point)).map((point) => ({ phase, point })),
+    phase.points.filter((point) => isAffected(point) && !isCovered(phase, point)).map((point) => ({ phase, point })),
   );
 }
 
@@ -70,7 +70,7 @@ function rankAim({ phase, point }: Aim): Item["rank"] {
   return worsen(RANK_OF_PHASE[phase.kind], Number(!isVital || isRewrite) + Number(point.isRepeat));
 }
 
-/** Disk errors need an unbounded plan, in which a crash beyond the fault model would strike too, and excuse any loss. */
+/** Disk errors need an unbounded plan, in which a crash beyond the fault model would hit too, and excuse any loss. */
 function allowsErrors({ design }: DiskSubject): boolean {
   const crash = chooseHardestCrash(design);
   return crash !== undefined && toleratesOnAll(design, crash.kind);
@@ -138,7 +138,7 @@ function listCutsBetweenPages(subject: DiskSubject): Item[] {
   const hasOnlySmallRecords = ofLargeValues.length === 0 && writes.some(({ phase }) => phase.kind === "write");
   // No client can enlarge the files of a first start.
   const ofStoredData = writes.filter(({ phase }) => phase.kind !== "write" && phase.kind !== "first-start");
-  const kill: Tear = (course, timing) => killBetweenPages(course, PERIODS * course.period, timing);
+  const kill: Tear = (builder, timing) => killBetweenPages(builder, PERIODS * builder.period, timing);
   const listFor = (aim: Aim): Item[] => [
     // The fault also cuts the calls that follow, up to the last.
     ...(aim.point.isRepeat ? [] : [createItem(subject, aim, CUT_BETWEEN_PAGES)]),
@@ -147,9 +147,9 @@ function listCutsBetweenPages(subject: DiskSubject): Item[] {
   const fillFirst = (item: Item): Item => ({
     ...item,
     rank: getsLargeValues(subject.design) ? item.rank : 4,
-    plan(course) {
-      fill(course, filling);
-      item.plan(course);
+    plan(builder) {
+      fill(builder, filling);
+      item.plan(builder);
     },
   });
   return [
@@ -161,27 +161,27 @@ function listCutsBetweenPages(subject: DiskSubject): Item[] {
 
 /** Nobody knows which of many small records crosses the boundary, so the fault lasts for all of them. */
 function listCutsOfSmallRecords(filling: Filling, canKill: boolean): Item[] {
-  const planWith = (course: Course, addFaults: (lasts: Duration) => void): void => {
-    course.writeOldData();
-    addFaults((2 * filling.writes + 1) * course.period);
+  const planWith = (builder: ItemPlan, addFaults: (lasts: Duration) => void): void => {
+    builder.writeOldData();
+    addFaults((2 * filling.writes + 1) * builder.period);
     // The writes end at the next fault, which must not be the short transfer itself.
-    course.now += course.period;
-    fill(course, filling);
-    course.awaitRecovery();
-    writeAndRestart(course);
+    builder.now += builder.period;
+    fill(builder, filling);
+    builder.awaitRecovery();
+    writeAndRestart(builder);
   };
   const shortCount: Item = {
     rank: 0,
     needs: needOfFault(CUT_BETWEEN_PAGES),
-    plan: (course) => planWith(course, (lasts) => course.strike(CUT_BETWEEN_PAGES, lasts)),
+    plan: (builder) => planWith(builder, (lasts) => builder.injectIntoStores(CUT_BETWEEN_PAGES, lasts)),
   };
-  const kill: Item = { rank: 1, plan: (course) => planWith(course, (lasts) => killBetweenPages(course, lasts)) };
+  const kill: Item = { rank: 1, plan: (builder) => planWith(builder, (lasts) => killBetweenPages(builder, lasts)) };
   return canKill ? [shortCount, kill] : [shortCount];
 }
 
 function listCutsAtAnyByte(subject: DiskSubject): Item[] {
   const isTransfer = ({ kind: { call } }: CallPoint): boolean => call === "pwrite" || call === "pread";
-  const tear: Tear = (course, timing) => tearWrite(course, PARTIAL_WRITES, timing);
+  const tear: Tear = (builder, timing) => tearWrite(builder, PARTIAL_WRITES, timing);
   return listAims(subject, isTransfer)
     .flatMap((aim) => [
       ...(aim.point.isRepeat ? [] : [createItem(subject, aim, PARTIAL_WRITES)]),
@@ -198,38 +198,39 @@ function createItem(subject: DiskSubject, aim: Aim, fault: Fault): Item {
     rank: rankAim(aim),
     needs: needOfFault(fault),
     aim: describeAim(phase, point, fault.kind),
-    plan(course) {
-      course.unbounded =
+    plan(builder) {
+      builder.unbounded =
         fault.kind !== "short-transfer" && !(fault.kind === "sync-failure" && fault.mode === "marked-clean");
       const addError = (due: Timing): void =>
-        course.strike(fault, PERIODS * course.period, aimAt(course, point, "begins", due));
+        builder.injectIntoStores(fault, PERIODS * builder.period, aimAt(builder, point, "begins", due));
       for (const sequel of sequels) {
-        enterPhase(course, subject, phase, addError, point);
-        if (sequel === "read") readAfterError(course);
-        else writeAfterError(course);
+        enterPhase(builder, subject, phase, addError, point);
+        if (sequel === "read") readAfterError(builder);
+        else writeAfterError(builder);
         // What a failed sync has left is still in the cache, where it would survive a kill.
-        if (fault.kind === "sync-failure") course.losePower();
-        else course.restart();
+        if (fault.kind === "sync-failure") builder.losePower();
+        else builder.restart();
       }
     },
   };
 }
 
 /** A server that has refused the write may still show its value, at once or after it has stopped and recovered. */
-function readAfterError(course: Course): void {
-  const read = course.createRead(course.lastKey === "" ? course.createKey() : course.lastKey);
-  course.perform(read);
-  course.now += PERIODS * course.period;
-  course.awaitRecovery();
-  course.perform(read);
+function readAfterError(builder: ItemPlan): void {
+  const read = builder.createRead(builder.lastKey === "" ? builder.createKey() : builder.lastKey);
+  builder.perform(read);
+  builder.now += PERIODS * builder.period;
+  builder.awaitRecovery();
+  builder.perform(read);
 }
 
-function writeAfterError(course: Course): void {
-  for (let left = 2; left > 0; left--) course.addStep({ wait: 0, operation: course.createChange(course.createKey()) });
-  course.now += PERIODS * course.period;
-  course.awaitRecovery();
-  course.write();
-  course.write();
+function writeAfterError(builder: ItemPlan): void {
+  for (let left = 2; left > 0; left--)
+    builder.addStep({ wait: 0, operation: builder.createChange(builder.createKey()) });
+  builder.now += PERIODS * builder.period;
+  builder.awaitRecovery();
+  builder.write();
+  builder.write();
 }
 
 function createTornWrite(subject: DiskSubject, aim: Aim, tear: Tear): Item {
@@ -237,10 +238,10 @@ function createTornWrite(subject: DiskSubject, aim: Aim, tear: Tear): Item {
   return {
     rank: worsen(rankAim(aim), Number(phase.kind !== "first-start")),
     aim: describeAim(phase, point, "kill"),
-    plan(course) {
-      enterPhase(course, subject, phase, (due) => tear(course, aimAt(course, point, "begins", due)), point);
-      course.awaitRecovery();
-      writeAndRestart(course);
+    plan(builder) {
+      enterPhase(builder, subject, phase, (due) => tear(builder, aimAt(builder, point, "begins", due)), point);
+      builder.awaitRecovery();
+      writeAndRestart(builder);
     },
   };
 }

@@ -2,9 +2,9 @@
 
 import type { Need } from "../../runs/faults/needs.ts";
 import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import { ALL_NODES, SECOND, type Fault } from "../kit.ts";
-import { actAfterChange, measureWait, performActions } from "./action-survey.ts";
+import { actAfterChange, measureWait, performActions } from "./action-profile.ts";
 import {
   changeOtherWorkloads,
   crashInWrite,
@@ -14,9 +14,9 @@ import {
   type Filling,
 } from "./activities.ts";
 import { isSameFile, type CallKind, type CallPoint } from "./call-points.ts";
-import type { Course } from "./course.ts";
+import type { ItemPlan } from "./item-plan.ts";
 import type { Timing } from "../definition/plan-builder.ts";
-import type { PhaseSurvey } from "./phase-survey.ts";
+import type { PhaseProfile } from "./phase-profile.ts";
 import type { Phase } from "./phases.ts";
 
 /** One short run, which asks one question. */
@@ -37,9 +37,9 @@ export interface Item {
   readonly isDeclared?: boolean;
   /** Present if its fault waits for a disk call. */
   readonly aim?: ItemAim;
-  readonly plan: (course: Course) => void;
-  /** Present if the plan strikes the disks of all nodes of a cluster. It asks the same of one of them. */
-  readonly planOnOneNode?: (course: Course) => void;
+  readonly plan: (builder: ItemPlan) => void;
+  /** Present if the plan hits the disks of all nodes of a cluster. It asks the same of one of them. */
+  readonly planOnOneNode?: (builder: ItemPlan) => void;
 }
 
 interface ItemAim {
@@ -53,12 +53,12 @@ export function describeAim(phase: Phase, point: CallPoint, fault: Fault["kind"]
 }
 
 /** What all items of a design depend on. */
-export interface Subject extends Omit<DesignSurvey, "phases" | "traffic"> {
-  readonly design: SurveyedDesign;
+export interface Subject extends Omit<DesignProfile, "phases" | "traffic"> {
+  readonly design: ProfiledDesign;
 }
 
-/** The items that aim at disk calls also depend on the survey of the phases, which a hunt makes only when they are due. */
-export interface DiskSubject extends Subject, PhaseSurvey {}
+/** The items that aim at disk calls also depend on the profile of the phases, which a hunt makes only when they are due. */
+export interface DiskSubject extends Subject, PhaseProfile {}
 
 /** A run may repeat a compaction until it has made this many writes. */
 const MAX_WRITES = 400;
@@ -66,8 +66,8 @@ const MAX_WRITES = 400;
 const MAX_ROUNDS = 6;
 
 /** Returns the timing of a fault at one edge of a call. */
-export function aimAt(course: Course, { kind, nth, after }: CallPoint, edge: CallStep["edge"], due: Timing): Timing {
-  const by = course.speeds.nodes > 1 && { by: course.node };
+export function aimAt(builder: ItemPlan, { kind, nth, after }: CallPoint, edge: CallStep["edge"], due: Timing): Timing {
+  const by = builder.speeds.nodes > 1 && { by: builder.node };
   return { ...due, trigger: { step: { ...kind, edge }, nth: nth[edge], ...(after && { after }), ...by } };
 }
 
@@ -91,83 +91,83 @@ export function countRounds(phase: Phase): number {
  * @param point the call that the phase must have. By default, it need have none in particular
  */
 export function enterPhase(
-  course: Course,
+  builder: ItemPlan,
   subject: DiskSubject,
   phase: Phase,
   addFaults: (due: Timing) => void,
   point?: CallPoint,
 ): void {
-  course.settings = phase.settings;
+  builder.settings = phase.settings;
   if (phase.kind === "first-start") return addFaults({ fromStart: true });
-  course.writeOldData();
-  changeOtherWorkloads(course);
+  builder.writeOldData();
+  changeOtherWorkloads(builder);
   switch (phase.kind) {
     case "write": {
-      const perform = prepareChange(course, phase.change, subject.valueBytes - course.random.below(100));
+      const perform = prepareChange(builder, phase.change, subject.valueBytes - builder.random.below(100));
       addFaults({});
       return perform();
     }
     case "compaction": {
       const filling = withReserve(phase.filling);
-      const doomed = writeDoomedKeys(course, filling);
+      const doomed = writeDoomedKeys(builder, filling);
       addFaults({});
-      return fill(course, filling, course.period, doomed);
+      return fill(builder, filling, builder.period, doomed);
     }
     case "recovery":
-      writeRecoveredFiles(course, subject, point);
-      course.write();
-      crashInWrite(course, () => addFaults({ afterPrevious: true }));
-      return course.awaitRecovery();
+      writeRecoveredFiles(builder, subject, point);
+      builder.write();
+      crashInWrite(builder, () => addFaults({ afterPrevious: true }));
+      return builder.awaitRecovery();
     case "action":
-      return interruptAction(course, phase, addFaults);
+      return interruptAction(builder, phase, addFaults);
     case "stop":
-      course.crash({ kind: "graceful-stop" });
+      builder.crash({ kind: "graceful-stop" });
       addFaults({ afterPrevious: true });
-      course.now += phase.lasts;
-      return course.awaitRecovery();
+      builder.now += phase.lasts;
+      return builder.awaitRecovery();
     case "timer":
-      course.writeOldData();
+      builder.writeOldData();
       addFaults({});
-      course.now += phase.wait + SECOND;
+      builder.now += phase.wait + SECOND;
   }
 }
 
-/** The adapter's other actions come before and after it, as in the survey, because `add` may need `remove`, for example. */
-function interruptAction(course: Course, phase: Phase & { kind: "action" }, addFaults: (due: Timing) => void): void {
+/** The adapter's other actions come before and after it, as in the profile, because `add` may need `remove`, for example. */
+function interruptAction(builder: ItemPlan, phase: Phase & { kind: "action" }, addFaults: (due: Timing) => void): void {
   const { on, changes, actions } = phase;
-  course.node = on;
+  builder.node = on;
   for (const change of changes) {
-    performActions(course, on, actions);
+    performActions(builder, on, actions);
     for (const action of actions)
-      actAfterChange(course, { action, on, change }, () => {
+      actAfterChange(builder, { action, on, change }, () => {
         if (action !== phase.action) return;
-        addFaults({ until: course.now + measureWait(course) });
-        course.awaitRecovery();
+        addFaults({ until: builder.now + measureWait(builder) });
+        builder.awaitRecovery();
       });
   }
 }
 
-/** A server with more data, or one that has just compacted, may wait longer than it did in the survey. */
+/** A server with more data, or one that has just compacted, may wait longer than it did in the profile. */
 export function withReserve(filling: Filling): Filling {
   return { ...filling, writes: 2 * filling.writes + 8 };
 }
 
-/** The recovery of the survey had the files of a compaction. Costly ones are left out unless the call is on one. */
-function writeRecoveredFiles(course: Course, { phases }: DiskSubject, point: CallPoint | undefined): void {
+/** The recovery of the profile had the files of a compaction. Costly ones are left out unless the call is on one. */
+function writeRecoveredFiles(builder: ItemPlan, { phases }: DiskSubject, point: CallPoint | undefined): void {
   const hasFileOfPoint = ({ points }: Phase): boolean =>
     points.some(({ kind }) => point !== undefined && isSameFile(kind, point.kind));
   const isInEveryRun = phases.some((phase) => phase.kind === "first-start" && hasFileOfPoint(phase));
   const compaction = phases.find((phase) => phase.kind === "compaction");
-  if (compaction === undefined || (compaction.settings === undefined) !== (course.settings === undefined)) return;
+  if (compaction === undefined || (compaction.settings === undefined) !== (builder.settings === undefined)) return;
   if (countRounds(compaction) === MAX_ROUNDS || (point !== undefined && !isInEveryRun))
-    fill(course, compaction.filling);
+    fill(builder, compaction.filling);
 }
 
 /** Ends an item. A server that appends behind a damaged record loses the later writes only at its next start. */
-export function writeAndRestart(course: Course): void {
-  course.write();
-  course.write();
-  course.restart();
+export function writeAndRestart(builder: ItemPlan): void {
+  builder.write();
+  builder.write();
+  builder.restart();
 }
 
 /** Returns the need of a question that only a disk which promises no more than POSIX raises in full. */

@@ -1,4 +1,4 @@
-/** The items that pass the usual limits of buffers, length fields and tables, each before a restart. */
+/** The items that pass the default limits of buffers, length fields and tables, each before a restart. */
 
 import type { Need } from "../../runs/faults/needs.ts";
 import { chooseSmallestSettings } from "../../runs/plans/drawn-settings.ts";
@@ -8,8 +8,14 @@ import { OPERATION_LIMITS } from "../../topologies/operations/operation-fields.t
 import { ADAPTER_CHECK_KEYS } from "../../topologies/definition/real-program.ts";
 import { SECOND } from "../kit.ts";
 import { listSafeActions } from "../operator-actions/scenario.ts";
-import { performActions } from "./action-survey.ts";
-import { chooseHardestCrash, getMainWorkload, getsLargeValues, hasRegisterOperation, type Course } from "./course.ts";
+import { performActions } from "./action-profile.ts";
+import {
+  chooseHardestCrash,
+  getMainWorkload,
+  getsLargeValues,
+  hasRegisterOperation,
+  type ItemPlan,
+} from "./item-plan.ts";
 import { writeAndRestart, type Item, type Subject } from "./item.ts";
 import { pickInTurn } from "./replication/members.ts";
 
@@ -41,17 +47,17 @@ function exceedLimits(rank: Item["rank"], limits: readonly number[], needs: Need
   return {
     rank,
     needs,
-    plan(course) {
-      course.patience = Math.max(course.patience, SECOND);
-      course.writeOldData();
-      endCalm(course);
+    plan(builder) {
+      builder.patience = Math.max(builder.patience, SECOND);
+      builder.writeOldData();
+      endFaultFree(builder);
       for (const limit of limits) {
-        const key = course.write(undefined, Math.min(LARGEST_VALUE, limit + course.random.between(8, 200)));
-        course.perform(course.createRead(key));
-        course.write();
-        course.now += course.patience;
-        if (needs === "power-loss") course.losePower();
-        else course.restart();
+        const key = builder.write(undefined, Math.min(LARGEST_VALUE, limit + builder.random.between(8, 200)));
+        builder.perform(builder.createRead(key));
+        builder.write();
+        builder.now += builder.patience;
+        if (needs === "power-loss") builder.losePower();
+        else builder.restart();
       }
     },
   };
@@ -60,24 +66,24 @@ function exceedLimits(rank: Item["rank"], limits: readonly number[], needs: Need
 function approachLimits(rank: Item["rank"], limits: readonly number[]): Item {
   return {
     rank,
-    plan(course) {
-      course.patience = Math.max(course.patience, SECOND);
-      endCalm(course);
+    plan(builder) {
+      builder.patience = Math.max(builder.patience, SECOND);
+      endFaultFree(builder);
       for (const limit of limits) {
-        for (let bytes = limit - MAX_OVERHEAD; bytes <= limit + 1; bytes++) course.write(undefined, bytes);
-        course.now += course.patience;
-        course.restart();
+        for (let bytes = limit - MAX_OVERHEAD; bytes <= limit + 1; bytes++) builder.write(undefined, bytes);
+        builder.now += builder.patience;
+        builder.restart();
       }
     },
   };
 }
 
 /** A design that tolerates no crash gets no restart. Without any fault, its refusals would break `serves-when-calm`. */
-function endCalm(course: Course): void {
-  const { design, period } = course;
+function endFaultFree(builder: ItemPlan): void {
+  const { design, period } = builder;
   if (chooseHardestCrash(design) !== undefined || !toleratesKind(design.faultModel, "pause")) return;
-  course.strikeOn(course.node, { kind: "pause" }, period);
-  course.now += 2 * period;
+  builder.injectInto(builder.node, { kind: "pause" }, period);
+  builder.now += 2 * period;
 }
 
 /**
@@ -87,25 +93,25 @@ function endCalm(course: Course): void {
 export function listEmptyStoreItems({ design, storage }: Subject): Item[] {
   if (!hasRegisterOperation(design, "delete")) return [];
   const changes = Math.min(MAX_CHANGES_TO_COMPACT, storage.writesUntilCleanup ?? 0) + EMPTIED_KEYS;
-  const plan = (course: Course): void => {
+  const plan = (builder: ItemPlan): void => {
     const settings = chooseSmallestSettings(design);
-    if (settings.drawn.length > 0) course.settings = settings;
+    if (settings.drawn.length > 0) builder.settings = settings;
     // The changes that end a wait would leave a key in the store.
-    course.endsWaitsEarly = false;
-    const keys = course.reuseKeys(EMPTIED_KEYS);
+    builder.endsWaitsEarly = false;
+    const keys = builder.reuseKeys(EMPTIED_KEYS);
     const compactAndRestart = (): void => {
-      performActions(course, course.node, listSafeActions(design));
-      course.now += course.patience;
-      course.restart();
+      performActions(builder, builder.node, listSafeActions(design));
+      builder.now += builder.patience;
+      builder.restart();
     };
-    for (let place = 0; place < changes; place++) course.write(pickInTurn(keys, place), storage.valueBytes);
+    for (let place = 0; place < changes; place++) builder.write(pickInTurn(keys, place), storage.valueBytes);
     compactAndRestart();
     // The first request after a restart may meet a dead connection, so it deletes a key that is deleted again later.
-    for (const key of [pickInTurn(keys, 0), ...ADAPTER_CHECK_KEYS]) course.perform({ op: "delete", key });
-    for (let place = 0; place < changes; place++) course.perform({ op: "delete", key: pickInTurn(keys, place) });
+    for (const key of [pickInTurn(keys, 0), ...ADAPTER_CHECK_KEYS]) builder.perform({ op: "delete", key });
+    for (let place = 0; place < changes; place++) builder.perform({ op: "delete", key: pickInTurn(keys, place) });
     compactAndRestart();
-    course.reuseKeys(EMPTIED_KEYS);
-    writeAndRestart(course);
+    builder.reuseKeys(EMPTIED_KEYS);
+    writeAndRestart(builder);
   };
   return [{ rank: 1, plan }];
 }
@@ -117,22 +123,25 @@ export function listManyKeyItems({ design, nodes }: Subject): Item[] {
   const counts = (nodes === 1 ? [2_100, 4_200] : [300, 2_100]).map((count) => Math.min(count, most));
   return [...new Set(counts)].map((count, place) => ({
     rank: place === 0 ? 0 : 4,
-    plan: (course) => writeKeys(course, count),
+    plan: (builder) => writeKeys(builder, count),
   }));
 }
 
-function writeKeys(course: Course, count: number): void {
-  const hot = course.write();
+function writeKeys(builder: ItemPlan, count: number): void {
+  const hot = builder.write();
   const keys: string[] = [];
-  const deletes = hasRegisterOperation(course.design, "delete");
+  const deletes = hasRegisterOperation(builder.design, "delete");
   for (let place = 1; place <= count; place++) {
-    keys.push(course.createKey());
-    course.addStep({ wait: 0, operation: course.createChange(keys.at(-1) as string, course.random.between(12, 60)) });
-    if (place % HOT_EVERY === 0) course.addStep({ wait: 0, operation: course.createChange(hot, 12) });
+    keys.push(builder.createKey());
+    builder.addStep({
+      wait: 0,
+      operation: builder.createChange(keys.at(-1) as string, builder.random.between(12, 60)),
+    });
+    if (place % HOT_EVERY === 0) builder.addStep({ wait: 0, operation: builder.createChange(hot, 12) });
     // A deletion in a crowded table may cut off the keys behind it. Few enough are deleted to stay above 2,048 keys.
     if (deletes && place % DELETE_EVERY === 0)
-      course.addStep({ wait: 0, operation: { op: "delete", key: course.random.pick(keys) } });
+      builder.addStep({ wait: 0, operation: { op: "delete", key: builder.random.pick(keys) } });
   }
-  course.now += count * course.period;
-  course.restart();
+  builder.now += count * builder.period;
+  builder.restart();
 }

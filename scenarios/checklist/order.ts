@@ -3,15 +3,15 @@
 import { compareNeeds, type Need } from "../../runs/faults/needs.ts";
 import { hasTransactions } from "../../runs/workloads/fit-transactions.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
-import type { DesignSurvey } from "../survey/design-survey.ts";
-import { hasApplicationNodes, isReplicated } from "../survey/node-roles.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
+import { hasApplicationNodes, isReplicated } from "../profile/node-roles.ts";
 import type { Item } from "./item.ts";
 
 /**
  * The parts of a checklist, in their order.
  *
  * - `opening`: what the adapter has asked for, and the basic items for an application's routes, a cluster's replication and
- *   the isolation of transactions. They aim at no disk call, so they run before the survey of the phases.
+ *   the isolation of transactions. They aim at no disk call, so they run before the profile of the phases.
  * - `first-round`: one item of every other cheap kind, so that a plain mistake of any kind is found in seconds. In a
  *   cluster, they take turns with the next items for its replication.
  * - `subject`: the other items for the routes or the replication.
@@ -28,7 +28,7 @@ export interface KindTraits {
   readonly tests?: "application" | "replication" | "isolation";
   /** Whether even its cheapest item takes as long as many others. Default false. */
   readonly isCostly?: boolean;
-  /** Whether its items aim at the disk calls that the survey of the phases has seen. */
+  /** Whether its items aim at the disk calls that the profile of the phases has seen. */
   readonly needsPhases: boolean;
 }
 
@@ -78,13 +78,13 @@ const MAX_EARLY_RANK = 1;
 export function orderItems<Listed extends RankedItem>(
   kinds: readonly ListedKind<Listed>[],
   design: Topology,
-  survey: DesignSurvey,
+  profile: DesignProfile,
 ): (Listed & Place)[] {
   // The sort is stable, so the kinds of the subject come before others that are equally urgent.
   const placed = kinds
-    .map(({ traits, items }) => ({ urgency: findUrgency(traits, design, survey), items }))
+    .map(({ traits, items }) => ({ urgency: findUrgency(traits, design, profile), items }))
     .sort((a, b) => Number(a.urgency.subject === undefined) - Number(b.urgency.subject === undefined))
-    .flatMap(({ urgency, items }) => placeItems(items, urgency, findSubject(survey) !== undefined))
+    .flatMap(({ urgency, items }) => placeItems(items, urgency, findSubject(profile) !== undefined))
     .sort(comparePlaces);
   return STAGES.flatMap((stage) => {
     const own = placed.filter(({ item }) => item.stage === stage);
@@ -101,9 +101,9 @@ function mixWithSubject<Listed>(placed: readonly Placed<Listed>[]): Placed<Liste
     .map(({ each }) => each);
 }
 
-function findUrgency(traits: KindTraits, design: Topology, survey: DesignSurvey): Urgency {
+function findUrgency(traits: KindTraits, design: Topology, profile: DesignProfile): Urgency {
   const { tests, isCostly = false, needsPhases } = traits;
-  const subject = findSubject(survey);
+  const subject = findSubject(profile);
   // The runs of an application or a cluster are so costly that a short hunt may not get past its opening.
   const opensWithRoute = tests === "application" && subject !== undefined;
   // A flaw of isolation needs no fault, so it is the first thing that the users of transactions would meet.
@@ -145,9 +145,9 @@ function findStage({ rank, isDeclared }: RankedItem, isFirst: boolean, urgency: 
 }
 
 /** A client program mostly serves to test its servers, so it is not the subject. */
-function findSubject(survey: DesignSurvey): KindTraits["tests"] {
-  if (hasApplicationNodes(survey)) return "application";
-  return isReplicated(survey) ? "replication" : undefined;
+function findSubject(profile: DesignProfile): KindTraits["tests"] {
+  if (hasApplicationNodes(profile)) return "application";
+  return isReplicated(profile) ? "replication" : undefined;
 }
 
 function comparePlaces(a: Placed<RankedItem>, b: Placed<RankedItem>): number {

@@ -1,4 +1,4 @@
-/** Sorts the disk calls that a survey has seen into the phases of a server's life. */
+/** Sorts the disk calls that a profile has seen into the phases of a server's life. */
 
 import type { CallStep } from "../../runs/faults/trigger.ts";
 import type { ChosenSettings } from "../../runs/plans/drawn-settings.ts";
@@ -40,7 +40,7 @@ export interface ChangeSpan extends Span {
   readonly bytes: number;
 }
 
-/** When the plan of the survey does what. */
+/** When the plan of the profile does what. */
 export interface Timetable {
   readonly filling: Span & Filling;
   readonly recovery: Span;
@@ -73,10 +73,12 @@ export function listPhases(calls: readonly SeenCall[], timetable: Timetable, rep
     ...listWrites(timetable.changes, pointsOf),
     ...listCompactions(during(filling), filling, folders),
   ];
-  const crash = faults.find(({ planned: { fault } }) => fault.kind === "kill" || fault.kind === "power-loss")?.strike;
+  const crash = faults.find(
+    ({ planned: { fault } }) => fault.kind === "kill" || fault.kind === "power-loss",
+  )?.injection;
   if (crash !== undefined)
     phases.push({ kind: "recovery", points: pointsOf({ ...recovery, from: crash.to - faultsFrom }) });
-  const stoppedAt = faults.find(({ planned }) => planned.fault.kind === "graceful-stop")?.strike?.stoppedAt;
+  const stoppedAt = faults.find(({ planned }) => planned.fault.kind === "graceful-stop")?.injection?.stoppedAt;
   if (stop !== undefined && stoppedAt !== undefined) {
     const to = Math.min(stoppedAt - faultsFrom, stop.to);
     phases.push({ kind: "stop", points: pointsOf({ ...stop, to }), lasts: to - stop.from });

@@ -3,12 +3,12 @@
 import { SECOND } from "../../host/time.ts";
 import { toleratesKind } from "../../topologies/definition/fault-model.ts";
 import type { Fault, FaultSubject } from "../kit.ts";
-import { isApplication, isReplicated } from "../survey/node-roles.ts";
-import type { SurveyedProgram } from "../survey/program-survey.ts";
+import { isApplication, isReplicated } from "../profile/node-roles.ts";
+import type { ProfiledProgram } from "../profile/program-profile.ts";
 import { PRIMARY } from "../schedules/schedule.ts";
-import type { Course } from "./course.ts";
+import type { ItemPlan } from "./item-plan.ts";
 import type { Item, Subject } from "./item.ts";
-import { LONG_OUTAGE } from "./replication/cluster-course.ts";
+import { LONG_OUTAGE } from "./replication/cluster-plan.ts";
 import { findLeadership, listNodeNames } from "./replication/members.ts";
 import { packRounds, type Packing, type Round } from "./replication/rounds.ts";
 
@@ -31,7 +31,7 @@ const QUESTIONS = [
 ] as const;
 
 interface Question {
-  readonly program: SurveyedProgram;
+  readonly program: ProfiledProgram;
   readonly fault: Fault;
 }
 
@@ -55,7 +55,7 @@ export function listProcessItems(subject: Subject): Item[] {
       .filter((question) => !isOfReplica(question))
       .map((question): Item => ({
         rank: isMinor(question) ? 2 : question.program.job === "server" ? 0 : 1,
-        plan: (course) => strikeLoneNode(course, selectFirstNode(subject, question.program), question.fault),
+        plan: (builder) => injectIntoLoneNode(builder, selectFirstNode(subject, question.program), question.fault),
       })),
   ];
 }
@@ -78,28 +78,28 @@ function watchFault(on: FaultSubject, fault: Fault): Round {
   return (cluster) => {
     const lasts = Math.max(cluster.failovers(LONG_OUTAGE), RESTART_DELAY);
     cluster.beginRound();
-    cluster.course.inject(cluster.course.now, lasts, on, fault);
+    cluster.builder.inject(cluster.builder.now, lasts, on, fault);
     cluster.watchOutage(lasts);
-    cluster.watchers.probe(cluster.course.now + cluster.hop);
+    cluster.watchers.probe(cluster.builder.now + cluster.hop);
     cluster.endRound();
   };
 }
 
 /** The fault meets a change. The client goes on while it lasts, and afterwards. */
-function strikeLoneNode(course: Course, on: FaultSubject, fault: Fault): void {
-  const lasts = RESTART_DELAY + 2 * course.outage;
-  course.writeOldData();
-  const end = course.now + lasts;
-  course.addStep({ at: course.now, wait: 0, operation: course.createChange(course.createKey()) });
-  course.now += Math.floor(course.speeds.storage.writeTime / 2);
-  course.strikeOn(on, fault, lasts);
-  course.now += RESTART_DELAY + course.outage;
-  course.writeOldData();
-  course.now = Math.max(course.now, end);
-  course.awaitRecovery();
-  course.writeOldData();
+function injectIntoLoneNode(builder: ItemPlan, on: FaultSubject, fault: Fault): void {
+  const lasts = RESTART_DELAY + 2 * builder.outage;
+  builder.writeOldData();
+  const end = builder.now + lasts;
+  builder.addStep({ at: builder.now, wait: 0, operation: builder.createChange(builder.createKey()) });
+  builder.now += Math.floor(builder.speeds.storage.writeTime / 2);
+  builder.injectInto(on, fault, lasts);
+  builder.now += RESTART_DELAY + builder.outage;
+  builder.writeOldData();
+  builder.now = Math.max(builder.now, end);
+  builder.awaitRecovery();
+  builder.writeOldData();
 }
 
-function selectFirstNode(subject: Subject, { nodes }: SurveyedProgram): FaultSubject {
+function selectFirstNode(subject: Subject, { nodes }: ProfiledProgram): FaultSubject {
   return { role: "node", choice: listNodeNames(subject).findIndex((name) => nodes.includes(name)) };
 }

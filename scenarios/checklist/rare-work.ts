@@ -1,4 +1,4 @@
-/** Finds the work that a server does only now and then, such as a compaction, in the disk calls of a survey. */
+/** Finds the work that a server does only now and then, such as a compaction, in the disk calls of a profile. */
 
 import type { CallStep } from "../../runs/faults/trigger.ts";
 import { getKind, isChanging, listPoints, nameKind, type CallPoint } from "./call-points.ts";

@@ -5,7 +5,7 @@ import { findRarestNeed, needOfFault } from "../../runs/faults/needs.ts";
 import type { KeptPart } from "../../sim/fs/power-loss/kept-part.ts";
 import type { Fault } from "../kit.ts";
 import { fill, killBeforeSync, listChanges, prepareChange, type Change } from "./activities.ts";
-import { chooseHardestCrash, toleratesOnAll, type Course } from "./course.ts";
+import { chooseHardestCrash, toleratesOnAll, type ItemPlan } from "./item-plan.ts";
 import {
   awaitAnswer,
   chooseStrictestNeed,
@@ -15,12 +15,12 @@ import {
   type Item,
   type DiskSubject,
 } from "./item.ts";
-import { MAX_IDLE } from "./phase-survey.ts";
+import { MAX_IDLE } from "./phase-profile.ts";
 import type { Phase } from "./phases.ts";
 
 /** Names that are counted up get a second digit, and then sort differently as text. */
 const DOZEN = 12;
-/** An item may cost this many times the events that the survey has spent on the idle server. */
+/** An item may cost this many times the events that the profile has spent on the idle server. */
 const IDLE_FACTORS = [5, 25] as const;
 /** Hourly timers fire within this time. */
 const OVER_AN_HOUR = 65 * MINUTE;
@@ -53,11 +53,11 @@ export function listItemsAfterWrites(subject: DiskSubject): Item[] {
   const damaged: Item = {
     rank: 1,
     needs: findRarestNeed(damaging.map(needOfFault)),
-    plan(course) {
+    plan(builder) {
       for (const crash of damaging) {
-        course.writeOldData();
-        course.write(undefined, subject.valueBytes);
-        course.restart(crash);
+        builder.writeOldData();
+        builder.write(undefined, subject.valueBytes);
+        builder.restart(crash);
       }
     },
   };
@@ -74,11 +74,11 @@ function crashAfterChanges(rank: Item["rank"], crash: Fault, changes: readonly C
   return {
     rank,
     needs: needOfFault(crash),
-    plan(course) {
-      course.writeOldData();
+    plan(builder) {
+      builder.writeOldData();
       for (const change of changes) {
-        prepareChange(course, change, course.random.between(24, 300))();
-        course.restart(crash);
+        prepareChange(builder, change, builder.random.between(24, 300))();
+        builder.restart(crash);
       }
     },
   };
@@ -91,24 +91,24 @@ export function listItemsAfterFirstStart(subject: DiskSubject): Item[] {
     rank: 2,
     // On ext4, the sync of any file also makes the names of all files durable.
     needs: place === 0 ? chooseStrictestNeed(subject) : "power-loss",
-    plan(course) {
-      course.testsFirstStart = true;
-      course.writeOldData();
-      course.restart(crash);
+    plan(builder) {
+      builder.testsFirstStart = true;
+      builder.writeOldData();
+      builder.restart(crash);
     },
   }));
 }
 
 /** Several clients change each key at once. The log must have them in the order that readers have seen. */
-function writeTogether(course: Course): void {
+function writeTogether(builder: ItemPlan): void {
   for (let left = DOZEN; left > 0; left--) {
-    const key = course.createKey();
+    const key = builder.createKey();
     for (const client of OTHER_WRITERS)
-      course.addStep({ at: course.now, wait: 0, operation: course.createChange(key) }, client);
-    course.now += OTHER_WRITERS.length * course.period;
-    course.perform(course.createRead(key));
+      builder.addStep({ at: builder.now, wait: 0, operation: builder.createChange(key) }, client);
+    builder.now += OTHER_WRITERS.length * builder.period;
+    builder.perform(builder.createRead(key));
   }
-  course.restart();
+  builder.restart();
 }
 
 export function listItemsAfterCompactions(subject: DiskSubject): Item[] {
@@ -118,12 +118,12 @@ export function listItemsAfterCompactions(subject: DiskSubject): Item[] {
     const afterAnswer: Item = {
       rank: place === 0 ? 0 : 1,
       needs: findRarestNeed(crashes.map(needOfFault)),
-      plan(course) {
+      plan(builder) {
         for (const [round, crash] of crashes.entries()) {
           // The first answer is that of the write which has caused the compaction, and the next may rely on its files.
           const trigger = awaitAnswer(round === 0 ? 2 : 1, phase.last);
-          enterPhase(course, subject, phase, () => course.crash(crash, { trigger }));
-          course.awaitRecovery();
+          enterPhase(builder, subject, phase, () => builder.crash(crash, { trigger }));
+          builder.awaitRecovery();
         }
       },
     };
@@ -133,7 +133,7 @@ export function listItemsAfterCompactions(subject: DiskSubject): Item[] {
       afterAnswer,
       repeatCompactions(phase, "restart at the end"),
       repeatCompactions(phase, "restart each time"),
-      // A later compaction may be of a kind that the survey has not seen, and lack a sync.
+      // A later compaction may be of a kind that the profile has not seen, and lack a sync.
       ...(losesPower ? [repeatCompactions(phase, "power loss each time")] : []),
       overlapCompaction(subject, phase),
     ];
@@ -152,16 +152,16 @@ function repeatCompactions(
   return {
     rank: 1,
     needs: crashes === "power loss each time" ? "power-loss" : "kill-or-network",
-    plan(course) {
-      course.settings = phase.settings;
+    plan(builder) {
+      builder.settings = phase.settings;
       for (let round = 1; round <= rounds; round++) {
         // Files that a recovery reads in the wrong order do harm only to a key that is in both.
-        const key = course.write();
-        course.writeOldData();
-        fill(course, phase.filling);
-        course.write(key);
-        if (crashes === "power loss each time") course.losePower();
-        else if (crashes === "restart each time" || round === rounds) course.restart();
+        const key = builder.write();
+        builder.writeOldData();
+        fill(builder, phase.filling);
+        builder.write(key);
+        if (crashes === "power loss each time") builder.losePower();
+        else if (crashes === "restart each time" || round === rounds) builder.restart();
       }
     },
   };
@@ -172,23 +172,23 @@ function overlapCompaction(subject: DiskSubject, phase: Phase & { kind: "compact
   const { writes, bytes } = phase.filling;
   return {
     rank: 1,
-    plan(course) {
-      const lasts = 4 * writes * course.period;
-      course.settings = phase.settings;
-      course.writeOldData();
-      const oldKey = course.lastKey;
-      if (toleratesOnAll(subject.design, SLOW_DISK.kind)) course.strike(SLOW_DISK, lasts);
-      // Any fault ends the writes of `fill`, so they begin after this one has struck.
-      course.now += course.period;
+    plan(builder) {
+      const lasts = 4 * writes * builder.period;
+      builder.settings = phase.settings;
+      builder.writeOldData();
+      const oldKey = builder.lastKey;
+      if (toleratesOnAll(subject.design, SLOW_DISK.kind)) builder.injectIntoStores(SLOW_DISK, lasts);
+      // Any fault ends the writes of `fill`, so they begin after this one has hit.
+      builder.now += builder.period;
       for (let place = 0; place < writes; place++) {
-        const step = { at: course.now, wait: 0 };
+        const step = { at: builder.now, wait: 0 };
         const writer = OTHER_WRITERS[place % OTHER_WRITERS.length];
-        course.addStep({ ...step, operation: course.createChange(course.createKey(), bytes) }, writer);
-        course.addStep({ ...step, operation: course.createRead(oldKey) }, "reader");
+        builder.addStep({ ...step, operation: builder.createChange(builder.createKey(), bytes) }, writer);
+        builder.addStep({ ...step, operation: builder.createRead(oldKey) }, "reader");
       }
-      fill(course, withReserve(phase.filling), 0);
-      course.now += lasts;
-      course.restart();
+      fill(builder, withReserve(phase.filling), 0);
+      builder.now += lasts;
+      builder.restart();
     },
   };
 }
@@ -199,24 +199,25 @@ export function listItemsAfterRecoveries(subject: DiskSubject): Item[] {
       // A start without writes has an empty log, and nothing syncs what the start before it has written.
       rank: 0,
       needs: needOfFault(crash),
-      plan(course) {
-        course.writeOldData();
-        if (subject.design.faultModel.within.has("kill")) killBeforeSync(course);
-        for (const each of listCrashes(subject, "names", "nothing")) course.restart(each);
-        course.writeOldData();
-        course.restart(crash);
+      plan(builder) {
+        builder.writeOldData();
+        if (subject.design.faultModel.within.has("kill")) killBeforeSync(builder);
+        for (const each of listCrashes(subject, "names", "nothing")) builder.restart(each);
+        builder.writeOldData();
+        builder.restart(crash);
       },
     },
     {
       rank: 2,
-      plan(course) {
-        const key = course.createKey();
+      plan(builder) {
+        const key = builder.createKey();
         for (let round = 0; round < DOZEN; round++) {
           // A recovery must not take the change with the latest time of day for the latest one.
-          if (round === DOZEN - 1 && toleratesOnAll(subject.design, CLOCK_BACK.kind)) course.strike(CLOCK_BACK, 0);
-          if (round > 0) course.perform(course.createRead(key));
-          course.write(key);
-          course.restart();
+          if (round === DOZEN - 1 && toleratesOnAll(subject.design, CLOCK_BACK.kind))
+            builder.injectIntoStores(CLOCK_BACK, 0);
+          if (round > 0) builder.perform(builder.createRead(key));
+          builder.write(key);
+          builder.restart();
         }
       },
     },
@@ -227,30 +228,33 @@ export function listItemsAfterStops(subject: DiskSubject): Item[] {
   return findPhases(subject, "stop").flatMap((phase): Item[] => {
     const atExit = { trigger: { step: { event: "program-exited" }, nth: 1 } };
     const losses = listCrashes(subject, "names", "nothing").filter(({ kind }) => kind === "power-loss");
-    const stop = (course: Course, crash?: Fault): void =>
-      enterPhase(course, subject, phase, (due) => crash && course.crash(crash, { ...due, ...atExit }));
+    const stop = (builder: ItemPlan, crash?: Fault): void =>
+      enterPhase(builder, subject, phase, (due) => crash && builder.crash(crash, { ...due, ...atExit }));
     return [
       {
         rank: 0,
         needs: findRarestNeed([STOP, ...losses].map(needOfFault)),
-        plan(course) {
-          for (const loss of losses) stop(course, loss);
+        plan(builder) {
+          for (const loss of losses) stop(builder, loss);
           // A mark of a clean stop must not make the recovery after a later crash skip anything.
-          stop(course);
-          writeAndRestart(course);
+          stop(builder);
+          writeAndRestart(builder);
         },
       },
       {
         rank: 1,
         isDeclared: true,
-        plan(course) {
-          course.writeOldData();
+        plan(builder) {
+          builder.writeOldData();
           for (const client of OTHER_WRITERS)
             for (let place = 0; place < 4; place++)
-              course.addStep({ at: course.now, wait: 0, operation: course.createChange(course.createKey()) }, client);
-          course.crash(STOP, { trigger: awaitAnswer(course.random.between(1, 3)) });
-          course.now += phase.lasts;
-          course.awaitRecovery();
+              builder.addStep(
+                { at: builder.now, wait: 0, operation: builder.createChange(builder.createKey()) },
+                client,
+              );
+          builder.crash(STOP, { trigger: awaitAnswer(builder.random.between(1, 3)) });
+          builder.now += phase.lasts;
+          builder.awaitRecovery();
         },
       },
     ];
@@ -267,25 +271,25 @@ export function listItemsAfterTimers(subject: DiskSubject): Item[] {
   const longest = [...waits].filter((wait, place, all) => wait > (all[place - 1] ?? 0));
   const waiting = longest.map((wait, place): Item => ({
     rank: place === 0 ? 0 : 4,
-    plan(course) {
-      course.writeOldData();
-      course.writeOldData();
-      course.now += wait;
-      course.write();
-      course.restart();
+    plan(builder) {
+      builder.writeOldData();
+      builder.writeOldData();
+      builder.now += wait;
+      builder.write();
+      builder.restart();
     },
   }));
   const relying = findPhases(subject, "timer").flatMap(({ wait, last, settings }) =>
     listCrashes(subject, "nothing").map((crash): Item => ({
       rank: 1,
       needs: needOfFault(crash),
-      plan(course) {
-        course.settings = settings;
-        course.writeOldData();
-        course.crash(crash, { trigger: awaitAnswer(1, last) });
-        const pause = Math.max(course.period, Math.floor(wait / WRITES_AROUND_TIMER));
-        fill(course, { writes: 2 * WRITES_AROUND_TIMER, keys: DOZEN, bytes: 100 }, pause);
-        course.awaitRecovery();
+      plan(builder) {
+        builder.settings = settings;
+        builder.writeOldData();
+        builder.crash(crash, { trigger: awaitAnswer(1, last) });
+        const pause = Math.max(builder.period, Math.floor(wait / WRITES_AROUND_TIMER));
+        fill(builder, { writes: 2 * WRITES_AROUND_TIMER, keys: DOZEN, bytes: 100 }, pause);
+        builder.awaitRecovery();
       },
     })),
   );

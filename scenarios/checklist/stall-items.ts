@@ -5,7 +5,7 @@
 
 import { MILLISECOND, SECOND, type Duration } from "../kit.ts";
 import type { CallPoint } from "./call-points.ts";
-import { toleratesOnAll, type Course } from "./course.ts";
+import { toleratesOnAll, type ItemPlan } from "./item-plan.ts";
 import { aimAt, awaitAnswer, enterPhase, type Item, type DiskSubject } from "./item.ts";
 import type { Phase } from "./phases.ts";
 
@@ -23,33 +23,33 @@ export function listStallItems(subject: DiskSubject): Item[] {
   const points = syncs.length > 0 ? syncs : phase.points.filter(({ kind }) => kind.call === "pwrite").slice(0, 1);
   const last = points.at(-1);
   if (last === undefined || !toleratesOnAll(design, "disk-stall")) return [];
-  const stall = (course: Course, point: CallPoint, lasts: Duration, failsAfter: Duration): void => {
-    enterPhase(course, subject, phase, (due) =>
-      course.strike({ kind: "disk-stall" }, lasts, aimAt(course, point, "begins", due)),
+  const stall = (builder: ItemPlan, point: CallPoint, lasts: Duration, failsAfter: Duration): void => {
+    enterPhase(builder, subject, phase, (due) =>
+      builder.injectIntoStores({ kind: "disk-stall" }, lasts, aimAt(builder, point, "begins", due)),
     );
-    course.perform(course.createRead(course.lastKey), "reader");
-    for (const client of ["writer-2", "writer-3"]) course.perform(course.createChange(course.createKey()), client);
-    course.now += failsAfter;
-    course.losePower();
+    builder.perform(builder.createRead(builder.lastKey), "reader");
+    for (const client of ["writer-2", "writer-3"]) builder.perform(builder.createChange(builder.createKey()), client);
+    builder.now += failsAfter;
+    builder.losePower();
   };
   return [
     {
       rank: 0,
       needs: "power-loss",
-      plan(course) {
-        for (const point of points) stall(course, point, 6 * course.period, course.period);
+      plan(builder) {
+        for (const point of points) stall(builder, point, 6 * builder.period, builder.period);
         // The writes that have waited for the sync must not be acknowledged by it.
-        stall(course, last, 4 * course.period, 6 * course.period);
-        if (toleratesOnAll(design, "disk-slow")) readDuringSlowSync(course, subject, phase);
+        stall(builder, last, 4 * builder.period, 6 * builder.period);
+        if (toleratesOnAll(design, "disk-slow")) readDuringSlowSync(builder, subject, phase);
       },
     },
     ...(toleratesOnAll(design, "disk-slow") ? [writeDuringSlowSync(subject, phase)] : []),
     {
       rank: 2,
       needs: "power-loss",
-      plan(course) {
-        course.patience = LONG_STALL;
-        stall(course, last, LONG_STALL + 5 * course.period, LONG_STALL);
+      plan(builder) {
+        builder.patience = LONG_STALL;
+        stall(builder, last, LONG_STALL + 5 * builder.period, LONG_STALL);
       },
     },
   ];
@@ -63,28 +63,28 @@ function writeDuringSlowSync(subject: DiskSubject, phase: Phase): Item {
   return {
     rank: 0,
     needs: "power-loss",
-    plan(course) {
-      course.patience = Math.max(course.patience, SLOW.patience);
-      enterPhase(course, subject, phase, () => {
-        course.strike({ kind: "disk-slow", factor: SLOW.factor }, SLOW.reads * SLOW.readEvery);
-        course.crash({ kind: "power-loss", keeps: "nothing" }, { trigger: awaitAnswer(2) });
+    plan(builder) {
+      builder.patience = Math.max(builder.patience, SLOW.patience);
+      enterPhase(builder, subject, phase, () => {
+        builder.injectIntoStores({ kind: "disk-slow", factor: SLOW.factor }, SLOW.reads * SLOW.readEvery);
+        builder.crash({ kind: "power-loss", keeps: "nothing" }, { trigger: awaitAnswer(2) });
       });
-      course.now += 2 * SLOW.readEvery;
-      course.perform(course.createChange(course.createKey()), "writer-2");
-      course.awaitRecovery();
+      builder.now += 2 * SLOW.readEvery;
+      builder.perform(builder.createChange(builder.createKey()), "writer-2");
+      builder.awaitRecovery();
     },
   };
 }
 
 /** A stall also blocks a server that reads its values from files. A slow disk lets it read from the cache. */
-function readDuringSlowSync(course: Course, subject: DiskSubject, phase: Phase): void {
+function readDuringSlowSync(builder: ItemPlan, subject: DiskSubject, phase: Phase): void {
   const lasts = SLOW.reads * SLOW.readEvery;
-  enterPhase(course, subject, phase, () =>
-    course.strike({ kind: "disk-slow", factor: SLOW.factor }, lasts + course.period),
+  enterPhase(builder, subject, phase, () =>
+    builder.injectIntoStores({ kind: "disk-slow", factor: SLOW.factor }, lasts + builder.period),
   );
-  const end = course.now - course.period + lasts;
-  for (let at = course.now; at < end; at += SLOW.readEvery)
-    course.addStep({ at, wait: 0, operation: course.createRead(course.lastKey) }, "reader");
-  course.now = end;
-  course.losePower();
+  const end = builder.now - builder.period + lasts;
+  for (let at = builder.now; at < end; at += SLOW.readEvery)
+    builder.addStep({ at, wait: 0, operation: builder.createRead(builder.lastKey) }, "reader");
+  builder.now = end;
+  builder.losePower();
 }

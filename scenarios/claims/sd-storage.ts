@@ -58,7 +58,7 @@ export const storageClaims: readonly Claim[] = [
     id: "SD-29",
     words: "多个主从组组成大集群",
     literature: "qualified",
-    // Values of half a megabyte are no usual load. They show where groups that share a disk meet its bandwidth.
+    // Values of half a megabyte are no default load. They show where groups that share a disk meet its bandwidth.
     observations: [twoGroups("small"), aside(twoGroups("large"))],
   },
 ];

@@ -1,4 +1,4 @@
-import { calmChangeOf } from "../sharded/calm-moves.ts";
+import { faultFreeChangeOf } from "../sharded/fault-free-moves.ts";
 import { BALANCED_SHARDS, shardBalanceOf } from "../sharded/shard-balance.ts";
 import type { Popularity } from "../sharded/shard-load.ts";
 import { aside, condition, ever, found, never, NEVER_RUNS, total, type Claim, type Observation } from "./claim.ts";
@@ -11,13 +11,13 @@ const RAFT = "raft:read-index";
 const SEEDS = 20;
 const BALANCE_SEEDS = 12;
 /** Without faults, few reads fall into the moment in which a replica lags. */
-const CALM_READ_SEEDS = 100;
+const FAULT_FREE_READ_SEEDS = 100;
 
 /** Throughput counts as scaling if it grows by three quarters of the factor by which the machines do. */
 const SCALING = 0.75;
 
 const NONLINEARIZABLE = found("nonlinearizable");
-const HASHED = [calmChangeOf("move-shard"), `${CAREFUL}+hash-over-ranges`] as const;
+const HASHED = [faultFreeChangeOf("move-shard"), `${CAREFUL}+hash-over-ranges`] as const;
 
 /** Tests that no shard gets more than one and a half times its fair share of the writes. */
 function balanced(popularity: Popularity): Observation {
@@ -126,14 +126,16 @@ export const shardedClaims: readonly Claim[] = [
     id: "SH-10",
     words: "shard.read_from_any(key)",
     literature: "refuted",
-    observations: [never("read-from-any", ["local-reads", `${CAREFUL}+any-replica`], NONLINEARIZABLE, CALM_READ_SEEDS)],
+    observations: [
+      never("read-from-any", ["local-reads", `${CAREFUL}+any-replica`], NONLINEARIZABLE, FAULT_FREE_READ_SEEDS),
+    ],
   },
   {
     id: "SH-11",
     words: "一致性 ✅ 强",
     literature: "refuted",
     observations: [
-      never("sharded-as-written", ["local-reads", AS_WRITTEN], NONLINEARIZABLE, CALM_READ_SEEDS),
+      never("sharded-as-written", ["local-reads", AS_WRITTEN], NONLINEARIZABLE, FAULT_FREE_READ_SEEDS),
       aside(never("sharded-careful", SHARED_RUNS.shardChaos, NONLINEARIZABLE)),
     ],
   },

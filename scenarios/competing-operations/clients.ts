@@ -3,13 +3,13 @@
 import type { PlanBuilder } from "../definition/plan-builder.ts";
 import { SECOND } from "../kit.ts";
 import type { ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
-import type { CompetingCourse, Contest } from "./course.ts";
+import type { CompetingSchedule, Contest } from "./schedule.ts";
 import type { OperationSource } from "./operations.ts";
 
 /** Contests take turns among this many sets of clients, because some clients still wait for an earlier answer. */
 const CLIENT_SETS = 3;
 /** Clients wait for two phases that time out, because a refusal says more than an unknown outcome. */
-export const PATIENCE: Duration = 2.5 * SECOND;
+export const CLIENT_TIMEOUT: Duration = 2.5 * SECOND;
 
 /** In each contest, some rivals begin together at different nodes, while an observer reads from one node after another. */
 export function addCompetingClients(
@@ -17,16 +17,16 @@ export function addCompetingClients(
   random: RandomStream,
   workload: WorkloadKind,
   source: OperationSource,
-  course: CompetingCourse,
+  schedule: CompetingSchedule,
 ): void {
-  const traits = { workload, patience: PATIENCE, keepAlive: true, healthChecks: true };
+  const traits = { workload, patience: CLIENT_TIMEOUT, keepAlive: true, healthChecks: true };
   const add = (machine: string, set: number, steps: readonly ClientStep[]): void =>
     plan.addSteps({ ...traits, name: `${machine}-${set + 1}`, machine }, ...steps);
-  for (const [place, contest] of course.contests.entries()) {
+  for (const [place, contest] of schedule.contests.entries()) {
     const set = place % CLIENT_SETS;
-    for (const [rival, steps] of drawRivals(random, source, contest, course.hop).entries())
+    for (const [rival, steps] of drawRivals(random, source, contest, schedule.hop).entries())
       add(`rival${rival + 1}`, set, steps);
-    add("observer", set, drawObservations(random, source, contest, course.hop));
+    add("observer", set, drawObservations(random, source, contest, schedule.hop));
   }
 }
 

@@ -1,10 +1,10 @@
 /** Draws what the network does during the contests of scenario `competing-operations`. */
 
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 import { ALL_NODES, SECOND } from "../kit.ts";
 import type { Fault, PlannedFault, RandomStream } from "../kit.ts";
-import { BETWEEN, disturbMessages, strike, type MessageRates } from "../schedules/schedule.ts";
-import { nodeAt, type CompetingCourse, type Contest } from "./course.ts";
+import { BETWEEN, disturbMessages, inject, type MessageRates } from "../schedules/schedule.ts";
+import { nodeAt, type CompetingSchedule, type Contest } from "./schedule.ts";
 import { sortMessages, type MessageKinds } from "./message-kinds.ts";
 
 /** A message that is this late arrives after most operations have given up. */
@@ -15,21 +15,21 @@ const MAX_PHASES = 3;
 export class ContestNetwork {
   private readonly random: RandomStream;
   private readonly kinds: MessageKinds;
-  private readonly course: CompetingCourse;
+  private readonly schedule: CompetingSchedule;
   private salt = 0;
 
-  constructor(random: RandomStream, survey: DesignSurvey, course: CompetingCourse) {
+  constructor(random: RandomStream, profile: DesignProfile, schedule: CompetingSchedule) {
     this.random = random;
-    this.kinds = sortMessages(survey);
-    this.course = course;
+    this.kinds = sortMessages(profile);
+    this.schedule = schedule;
   }
 
   draw(): PlannedFault[] {
-    return this.course.contests.flatMap((contest) => {
+    return this.schedule.contests.flatMap((contest) => {
       // With random delays, any majority can be the first to answer.
-      const slow = this.disturb({ late: 100, maxDelay: this.course.hop });
-      // The earliest fault decides the fate of a message, so the one that strikes all messages begins last.
-      return [...this.drawFor(contest), strike(contest.at + 1, contest.lasts - 1, ALL_NODES, slow)];
+      const slow = this.disturb({ late: 100, maxDelay: this.schedule.hop });
+      // The earliest fault decides the fate of a message, so the one that hits all messages begins last.
+      return [...this.drawFor(contest), inject(contest.at + 1, contest.lasts - 1, ALL_NODES, slow)];
     });
   }
 
@@ -67,23 +67,23 @@ export class ContestNetwork {
 
   /** The requests of one phase are still on their way when their sender has restarted, or never arrive. */
   private holdCoordinator({ at, nodes }: Contest): PlannedFault[] {
-    const { random, course } = this;
-    const rates = { lost: random.pick([0, 50]), late: 100, maxDelay: random.pick([8, 16]) * course.hop };
-    return [strike(at, 2 * course.hop, nodeAt(nodes, 0), this.disturb(rates, this.drawLaterRequest()))];
+    const { random, schedule } = this;
+    const rates = { lost: random.pick([0, 50]), late: 100, maxDelay: random.pick([8, 16]) * schedule.hop };
+    return [inject(at, 2 * schedule.hop, nodeAt(nodes, 0), this.disturb(rates, this.drawLaterRequest()))];
   }
 
   /** Each kind of request misses another node, so that the phases of an operation must use different majorities. */
   private divertPhases({ at, nodes }: Contest): PlannedFault[] {
-    const { random, course } = this;
+    const { random, schedule } = this;
     const kinds = this.kinds.requests.slice(0, MAX_PHASES);
     // Mostly, the first phase misses a node without a rival, so that this node meets both in their second phases.
     const missed = random.chance(2, 3)
       ? [...nodes.slice(2, 3), ...random.shuffle(nodes.slice(0, 2))]
       : random.shuffle(nodes);
-    const lasts = random.between(5, 8) * course.hop;
+    const lasts = random.between(5, 8) * schedule.hop;
     return kinds.map((message, place) => {
-      const rates = { lost: random.pick([50, place === 0 ? 100 : 30]), late: 100, maxDelay: 6 * course.hop };
-      return strike(at, lasts, nodeAt(missed, place), this.disturb(rates, message));
+      const rates = { lost: random.pick([50, place === 0 ? 100 : 30]), late: 100, maxDelay: 6 * schedule.hop };
+      return inject(at, lasts, nodeAt(missed, place), this.disturb(rates, message));
     });
   }
 
@@ -92,40 +92,40 @@ export class ContestNetwork {
     const { random } = this;
     const message = random.chance(2, 3) ? this.drawKind() : undefined;
     const rates = message === undefined ? { lost: 15, late: 20 } : { lost: 35, late: 60 };
-    return [strike(at, lasts, ALL_NODES, this.disturb({ ...rates, maxDelay: 5 * this.course.hop }, message))];
+    return [inject(at, lasts, ALL_NODES, this.disturb({ ...rates, maxDelay: 5 * this.schedule.hop }, message))];
   }
 
   /** The first phase mostly gets through, because a change that stops there leaves little behind. */
   private losePhase({ at, nodes }: Contest): PlannedFault[] {
-    const { random, course } = this;
+    const { random, schedule } = this;
     const on = random.chance(1, 3) ? nodeAt(nodes, 0) : ALL_NODES;
-    const maxDelay = random.pick([30 * course.hop, BEYOND_TIMEOUTS]);
+    const maxDelay = random.pick([30 * schedule.hop, BEYOND_TIMEOUTS]);
     // With five nodes, a minority may have more than the coordinator.
     const share = random.pick([nodes.length > 3 ? 70 : 100, 100, 70]);
     const rates = random.chance(2, 3) ? { lost: share } : { late: share, maxDelay };
-    return [strike(at, random.between(4, 6) * course.hop, on, this.disturb(rates, this.drawLaterRequest()))];
+    return [inject(at, random.between(4, 6) * schedule.hop, on, this.disturb(rates, this.drawLaterRequest()))];
   }
 
   /** Messages or their copies arrive during later operations, or after their sender has given up or restarted. */
   private delayLong({ at, lasts }: Contest): PlannedFault[] {
-    const { random, course } = this;
-    const maxDelay = random.pick([8 * course.hop, 2 * lasts, BEYOND_TIMEOUTS]);
+    const { random, schedule } = this;
+    const maxDelay = random.pick([8 * schedule.hop, 2 * lasts, BEYOND_TIMEOUTS]);
     const rates = random.pick([{ late: 40 }, { late: 40, repeated: 100 }]);
-    return [strike(at, lasts, ALL_NODES, this.disturb({ ...rates, maxDelay }, this.drawKind()))];
+    return [inject(at, lasts, ALL_NODES, this.disturb({ ...rates, maxDelay }, this.drawKind()))];
   }
 
   /** The first two rivals do not hear each other, so only the other nodes can tell them apart. */
   private separateRivals({ at, nodes }: Contest): PlannedFault[] {
-    const lasts = this.random.between(6, 14) * this.course.hop;
-    if (nodes.length > 3) return [strike(at, lasts, nodeAt(nodes, 2), { kind: "partition", shape: "bridge" })];
-    return [strike(at, lasts, { ...nodeAt(nodes, 0), and: nodeAt(nodes, 1) }, BETWEEN)];
+    const lasts = this.random.between(6, 14) * this.schedule.hop;
+    if (nodes.length > 3) return [inject(at, lasts, nodeAt(nodes, 2), { kind: "partition", shape: "bridge" })];
+    return [inject(at, lasts, { ...nodeAt(nodes, 0), and: nodeAt(nodes, 1) }, BETWEEN)];
   }
 
   /** One node misses the contest, and keeps what it knew before. A partition would only delay what connections carry. */
   private excludeNode({ at, nodes }: Contest): PlannedFault[] {
-    const { random, course } = this;
+    const { random, schedule } = this;
     const on = nodeAt(nodes, random.chance(2, 3) ? nodes.length - 1 : random.below(nodes.length));
-    return [strike(at, random.between(4, 14) * course.hop, on, this.disturb({ lost: 100 }))];
+    return [inject(at, random.between(4, 14) * schedule.hop, on, this.disturb({ lost: 100 }))];
   }
 
   /** Prefers requests, because they decide what the nodes store. */

@@ -1,7 +1,7 @@
 /** Draws the operations of scenario `competing-operations` from all that a design declares for a workload. */
 
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
-import type { SurveyedDesign } from "../survey/design-survey.ts";
+import type { ProfiledDesign } from "../profile/design-profile.ts";
 import type { PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 
 /** Only a read of all accounts has a total to compare, so all contests share these. */
@@ -17,7 +17,7 @@ type Variants = Partial<Record<keyof OperationSource, readonly (readonly [Planne
 
 export function createOperationSource(
   random: RandomStream,
-  { operations }: SurveyedDesign,
+  { operations }: ProfiledDesign,
   workload: WorkloadKind,
 ): OperationSource {
   const { simplest, variants } = listOperations(random, workload);

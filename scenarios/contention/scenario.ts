@@ -1,6 +1,6 @@
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { PROFILED } from "../profile/profile-plan.ts";
 import { defineScenario, machines, SECOND, type Scenario, holdEverywhere } from "../kit.ts";
 import { drawShape, drawTransactions } from "./transactions.ts";
 
@@ -11,7 +11,7 @@ export const MAX_LAG = 120 * SECOND;
 const TRANSACTIONS = { real: 400, model: 100 };
 
 /** An anomaly of isolation needs no fault, and a fault would only keep transactions from overlapping. */
-export function contentionOf(_design: SurveyedDesign, { storage, traffic }: DesignSurvey): Scenario {
+export function contentionOf(_design: ProfiledDesign, { storage, traffic }: DesignProfile): Scenario {
   return defineScenario({
     name: "contention",
     summary: "many transactions overlap on a few lists, without faults",
@@ -26,9 +26,9 @@ export function contentionOf(_design: SurveyedDesign, { storage, traffic }: Desi
       const after = end + MAX_LAG;
       return {
         ...machines("nvme"),
-        cluster: { replicas: 2, engine: {}, settings: SURVEYED.settings },
+        cluster: { replicas: 2, engine: {}, settings: PROFILED.settings },
         clients,
-        onCall: SURVEYED.onCall,
+        onCall: PROFILED.onCall,
         healing: { notBefore: end, after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };

@@ -1,6 +1,6 @@
 /** Draws changes that depend on the stored data, and lets them meet on one key. A store without a lock loses one. */
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import type { SurveyedDesign } from "../survey/design-survey.ts";
+import type { ProfiledDesign } from "../profile/design-profile.ts";
 import type { ClientPlan, Duration, RandomStream } from "../kit.ts";
 import { bankClients } from "../workloads/bank.ts";
 import { counterClients } from "../workloads/counter.ts";
@@ -13,7 +13,7 @@ export type Update = "workload" | "increment" | "transfer" | "cas";
 const CLIENTS: ClientsOptions = { clients: 4, steps: 16, pause: [0, 0], readFrom: "primary" };
 const KEY = "contended";
 
-export function listUpdates(design: SurveyedDesign): Update[] {
+export function listUpdates(design: ProfiledDesign): Update[] {
   if (design.workload !== undefined) return ["workload"];
   const workloads = supportedWorkloads(design);
   const needs = { increment: "counter", transfer: "bank", cas: "register" } as const;

@@ -5,13 +5,13 @@
  */
 
 import { isReadOnly, keysOf } from "../../topologies/operations/operation.ts";
-import type { DesignSurvey } from "../survey/design-survey.ts";
-import { promotionOf } from "../survey/failover-survey.ts";
-import { paceOfFailover } from "../survey/pace.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
+import { promotionOf } from "../profile/failover-profile.ts";
+import { paceOfFailover } from "../profile/pace.ts";
 import { ALL_NODES } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedFault, PlannedOperation } from "../kit.ts";
 import type { RandomStream, WorkloadKind } from "../kit.ts";
-import { ALL, PRIMARY, strike } from "../schedules/schedule.ts";
+import { ALL, PRIMARY, inject } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 const LAST_WRITERS = 3;
@@ -34,14 +34,14 @@ export interface LastReads {
  */
 export function drawLastReads(
   random: RandomStream,
-  survey: DesignSurvey,
+  profile: DesignProfile,
   workload: WorkloadKind,
   earlier: readonly ClientPlan[],
   from: Duration,
 ): LastReads {
-  const pace = paceOfFailover(survey);
-  const canAim = promotionOf(survey) !== undefined;
-  const rounds = survey.movesPrimary ? 2 : 1;
+  const pace = paceOfFailover(profile);
+  const canAim = promotionOf(profile) !== undefined;
+  const rounds = profile.movesPrimary ? 2 : 1;
   const after = from + (rounds + 1) * PACES_PER_ROUND * pace;
   const { change, read } = keyedOperations(workload, 0);
   const stepOf = (operation: PlannedOperation, wait = 0): ClientStep => ({
@@ -65,11 +65,11 @@ export function drawLastReads(
     // No other step has this key, so the fault can wait for the end of the round, however long that takes.
     const marker = `end-of-round${round}`;
     reads.push(...[...keys, marker].map((key, place) => stepOf(read(key), place === 0 ? wait : 0)));
-    const isHandover = survey.movesPrimary && random.chance(5, 6);
-    const lasts = isHandover ? Math.floor(1.5 * pace) : survey.storage.downtime;
+    const isHandover = profile.movesPrimary && random.chance(5, 6);
+    const lasts = isHandover ? Math.floor(1.5 * pace) : profile.storage.downtime;
     const step = { event: "client-invoked", with: { key: marker } };
     const trigger = { step, nth: 1, by: { role: "client", choice: 0, count: ALL } } as const;
-    faults.push({ ...strike(from, lasts, isHandover ? PRIMARY : ALL_NODES, { kind: "kill" }), trigger });
+    faults.push({ ...inject(from, lasts, isHandover ? PRIMARY : ALL_NODES, { kind: "kill" }), trigger });
     wait = canAim ? 0 : lasts + settling;
   }
   // The healing restarts the former primary, so it must wait until another node has taken over.

@@ -30,7 +30,7 @@ export const LEANNESS: ReadonlyMap<string, Leanness> = new Map([
 /** With these limits, an engine hardly ever flushes, compacts or reopens a table. */
 const ROOMY_ENGINE = { writeBufferBytes: 65_536, blockCacheBytes: 65_536, maxOpenTables: 64, manifestBytes: 65_536 };
 /** Enough client steps after healing to show the damage of the last fault. The final reads follow in any case. */
-const CALM_STEPS = 5;
+const FAULT_FREE_STEPS = 5;
 
 /** Returns a plan with the same clients and faults that takes less time to run. */
 export function leanPlan(plan: DrawnPlan, { threeNodes }: Pick<Leanness, "threeNodes">): DrawnPlan {
@@ -40,7 +40,7 @@ export function leanPlan(plan: DrawnPlan, { threeNodes }: Pick<Leanness, "threeN
     ...plan,
     cluster: { ...cluster, replicas, engine: { ...cluster.engine, ...ROOMY_ENGINE } },
     // Do not shorten a plan without faults, because it tests what breaks during long normal operation.
-    ...(healing === undefined || faults.length === 0 ? {} : { healing: { ...healing, calmSteps: CALM_STEPS } }),
+    ...(healing === undefined || faults.length === 0 ? {} : { healing: { ...healing, calmSteps: FAULT_FREE_STEPS } }),
   };
 }
 

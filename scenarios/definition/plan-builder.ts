@@ -1,4 +1,4 @@
-/** Collects the faults and the clients of a plan that is paced by the survey of a design. */
+/** Collects the faults and the clients of a plan that is paced by the profile of a design. */
 
 import { chooseSmallestSettings } from "../../runs/plans/drawn-settings.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
@@ -13,9 +13,9 @@ import type {
   PlannedFault,
   RandomStream,
 } from "../kit.ts";
-import { pickTolerated, strike } from "../schedules/schedule.ts";
-import type { SurveyedDesign } from "../survey/design-survey.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
+import { pickTolerated, inject } from "../schedules/schedule.ts";
+import type { ProfiledDesign } from "../profile/design-profile.ts";
+import { PROFILED } from "../profile/profile-plan.ts";
 import { DEFAULT_LIMIT } from "./define-scenario.ts";
 
 /** What a fault waits for, and when it is over at the latest. */
@@ -27,13 +27,13 @@ export type ClientTraits = Omit<ClientPlan, "steps">;
 type PlanFrame = Omit<DrawnPlan, "clients" | "faults" | "limit" | "healing"> & Required<Pick<DrawnPlan, "healing">>;
 
 export class PlanBuilder {
-  readonly design: SurveyedDesign;
+  readonly design: ProfiledDesign;
   /** The time that the plan allows for a failover. */
   readonly pace: Duration;
   faults: PlannedFault[] = [];
   private readonly planned = new Map<string, ClientTraits & { readonly steps: ClientStep[] }>();
 
-  constructor(design: SurveyedDesign, pace: Duration) {
+  constructor(design: ProfiledDesign, pace: Duration) {
     this.design = design;
     this.pace = pace;
   }
@@ -66,7 +66,7 @@ export class PlanBuilder {
   }
 
   inject(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault, timing: Timing = {}): void {
-    this.faults.push({ ...strike(Math.max(0, at), lasts, on, fault), ...timing });
+    this.faults.push({ ...inject(Math.max(0, at), lasts, on, fault), ...timing });
   }
 
   /** Removes the faults that the run would withhold. */
@@ -86,22 +86,22 @@ export class PlanBuilder {
   }
 }
 
-/** Returns a cluster with the settings and the operator of the survey, on which the time of a failover depends. */
-export function surveyedCluster(
+/** Returns a cluster with the settings and the operator of the profile, on which the time of a failover depends. */
+export function profiledCluster(
   replicas: number,
   { engine = {}, settings }: Partial<ClusterConfig> = {},
 ): Pick<DrawnPlan, "cluster" | "onCall"> {
-  return { cluster: { replicas, engine, settings: { ...SURVEYED.settings, ...settings } }, onCall: SURVEYED.onCall };
+  return { cluster: { replicas, engine, settings: { ...PROFILED.settings, ...settings } }, onCall: PROFILED.onCall };
 }
 
 /** Like {@link surveyedCluster}. With small limits, logs are short and copies have several parts. */
 export function limitedCluster(
-  design: SurveyedDesign,
+  design: ProfiledDesign,
   { replicas, settings }: Pick<ClusterConfig, "replicas" | "settings">,
   hasSmallLimits: boolean,
 ): Pick<DrawnPlan, "cluster" | "onCall" | "drawnSettings"> {
   const { values = {}, drawn = [] } = hasSmallLimits ? chooseSmallestSettings(design) : {};
-  const cluster = surveyedCluster(replicas, { settings: { ...settings, ...values } });
+  const cluster = profiledCluster(replicas, { settings: { ...settings, ...values } });
   return { ...cluster, ...(drawn.length > 0 && { drawnSettings: drawn }) };
 }
 

@@ -3,18 +3,18 @@
  * other nodes replace it, so it must stop serving before its successor begins.
  */
 
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 import type { Duration, FaultSubject, PlannedFault, RandomStream } from "../kit.ts";
 import type { PlanBuilder } from "../definition/plan-builder.ts";
-import { anyOf, BETWEEN, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
-import type { DenseCourse } from "./course.ts";
+import { anyOf, BETWEEN, FROM_NODES, PRIMARY, inject } from "../schedules/schedule.ts";
+import type { DenseSchedule } from "./schedule.ts";
 
 /** Returns the faults of one primary after another. Those that the design does not tolerate are left out. */
 export function drawPartialFailures(
   plan: PlanBuilder,
   random: RandomStream,
-  survey: DesignSurvey,
-  { pace, end, replicas }: DenseCourse,
+  profile: DesignProfile,
+  { pace, end, replicas }: DenseSchedule,
 ): PlannedFault[] {
   const percent = (least: number, most: number): Duration => plan.drawPercent(random, least, most);
 
@@ -24,18 +24,18 @@ export function drawPartialFailures(
     const second: FaultSubject = { ...first, choice: first.choice + replicas / 2 };
     const delay = percent(50, 150);
     return [
-      strike(at, lasts, { ...first, and: PRIMARY }, BETWEEN),
-      strike(at + delay, lasts - delay, PRIMARY, FROM_NODES),
-      ...(random.chance(1, 2) ? [strike(at + delay, survey.storage.downtime, second, { kind: "kill" })] : []),
+      inject(at, lasts, { ...first, and: PRIMARY }, BETWEEN),
+      inject(at + delay, lasts - delay, PRIMARY, FROM_NODES),
+      ...(random.chance(1, 2) ? [inject(at + delay, profile.storage.downtime, second, { kind: "kill" })] : []),
     ];
   };
 
   const failures: ((at: Duration, lasts: Duration) => PlannedFault[])[] = [
     cutInStages,
     cutInStages,
-    (at, lasts) => [strike(at, lasts, PRIMARY, { kind: "disk-stall" })],
-    (at, lasts) => [strike(at, lasts, PRIMARY, { kind: "slow-link", latency: percent(100, 200), to: "servers" })],
-    (at, lasts) => [strike(at, lasts, PRIMARY, random.pick([FROM_NODES, { kind: "pause" }]))],
+    (at, lasts) => [inject(at, lasts, PRIMARY, { kind: "disk-stall" })],
+    (at, lasts) => [inject(at, lasts, PRIMARY, { kind: "slow-link", latency: percent(100, 200), to: "servers" })],
+    (at, lasts) => [inject(at, lasts, PRIMARY, random.pick([FROM_NODES, { kind: "pause" }]))],
   ];
   const faults: PlannedFault[] = [];
   for (let at = percent(30, 80); at < end - pace; at += percent(20, 80)) {

@@ -54,7 +54,7 @@ export const brokenDisk = defineScenario({
       ],
       ...chaos,
       faults: random("mount").chance(1, 2) ? aimAtMount(chaos.faults, "shared") : chaos.faults,
-      // Some modes need a person to replace a primary whose disk is gone.
+      // Some modes need an operator to replace a primary whose disk is gone.
       onCall: { reaction: 200 * MILLISECOND },
       unbounded: true,
     };

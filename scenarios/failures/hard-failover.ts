@@ -20,7 +20,7 @@ const SPAN: Duration = 5 * SECOND;
 /** When clients reach an isolated primary again: long after it has been replaced. */
 const RETURNS: Duration = 5 * SECOND;
 /** A client that waits longer for the old primary would never write to the new one in time. */
-const PATIENCE: Duration = 500 * MILLISECOND;
+const CLIENT_TIMEOUT: Duration = 500 * MILLISECOND;
 const KEYS = 3;
 const PRIMARY: FaultSubject = { role: "primary", choice: 0 };
 const ISOLATED: Fault = { kind: "partition", shape: "isolate" };
@@ -55,7 +55,7 @@ export const hardFailover = defineScenario({
           writers: { clients: 1, steps: 24, pause: 400 * MILLISECOND },
           readers: { clients: 2, steps: 40 },
           latecomers: { clients: 12, within: SPAN, weights: { read: 1, write: 2, delete: 0 } },
-        }).map((client) => ({ ...client, patience: PATIENCE })),
+        }).map((client) => ({ ...client, patience: CLIENT_TIMEOUT })),
         ...sleepers(random("sleepers")),
         // With many keys, no later write hides a lost one.
         ...registerClients(random("scattered"), {

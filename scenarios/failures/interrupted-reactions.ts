@@ -6,14 +6,14 @@
 import type { MessageStep, Step } from "../../runs/faults/trigger.ts";
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
-import { paceOfFailover } from "../survey/pace.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { PROFILED } from "../profile/profile-plan.ts";
+import { paceOfFailover } from "../profile/pace.ts";
 import { ALL_NODES, defineScenario, drawCluster, hold, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, Fault, FaultSubject } from "../kit.ts";
 import type { PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../definition/plan-builder.ts";
-import { anyOf, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
+import { anyOf, FROM_NODES, PRIMARY, inject } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 const CRASHES: readonly Fault[] = [{ kind: "kill" }, { kind: "power-loss" }];
@@ -51,10 +51,10 @@ interface ReactionInterruption {
   readonly isQuiet: boolean;
 }
 
-export function interruptedReactionsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
-  const pace = paceOfFailover(survey);
+export function interruptedReactionsOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
+  const pace = paceOfFailover(profile);
   const [workload = "register"] = supportedWorkloads(design);
-  const sent = survey.rare.filter((step): step is MessageStep => "message" in step && step.edge === "sent");
+  const sent = profile.rare.filter((step): step is MessageStep => "message" in step && step.edge === "sent");
   return defineScenario({
     name: "interrupted-reactions",
     summary: "a node is stopped while it reacts to the failure or return of a node",
@@ -66,14 +66,14 @@ export function interruptedReactionsOf(design: SurveyedDesign, survey: DesignSur
       const draws = random("course");
       const cause = drawCause(draws, pace);
       const interruption =
-        sent.length > 0 && draws.chance(1, 2) ? delayRequest(draws, cause, sent) : restartCutOff(draws, cause, survey);
+        sent.length > 0 && draws.chance(1, 2) ? delayRequest(draws, cause, sent) : restartCutOff(draws, cause, profile);
       const after = interruption.showsFrom + 3 * pace;
       return {
         ...drawCluster(limits),
-        cluster: { replicas: limits.chance(1, 5) ? 4 : 2, engine: {}, settings: SURVEYED.settings },
+        cluster: { replicas: limits.chance(1, 5) ? 4 : 2, engine: {}, settings: PROFILED.settings },
         clients: drawClients(random("clients"), workload, cause, interruption),
         faults: [cause.outage, ...interruption.faults],
-        onCall: SURVEYED.onCall,
+        onCall: PROFILED.onCall,
         healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
@@ -87,7 +87,7 @@ function drawNode(random: RandomStream): FaultSubject {
 
 function drawCause(random: RandomStream, pace: Duration): ReactionCause {
   const at = random.between(300, 500) * MILLISECOND;
-  const outage = strike(at, drawPercent(random, pace, 150, 300), drawNode(random), random.pick(OUTAGES));
+  const outage = inject(at, drawPercent(random, pace, 150, 300), drawNode(random), random.pick(OUTAGES));
   return { outage, at: at + random.pick([MILLISECOND, outage.lasts]), pace };
 }
 
@@ -102,8 +102,8 @@ function delayRequest(random: RandomStream, cause: ReactionCause, sent: readonly
   const delay = drawPercent(random, pace, 300, 500);
   const trigger = { step, nth: 1, there: true };
   const faults = [
-    strike(at, delay, on, { kind: "held-messages", message: step.message, only: "sent" }),
-    { ...strike(at, drawPercent(random, pace, 200, 500), on, random.pick(OUTAGES)), trigger },
+    inject(at, delay, on, { kind: "held-messages", message: step.message, only: "sent" }),
+    { ...inject(at, drawPercent(random, pace, 200, 500), on, random.pick(OUTAGES)), trigger },
   ];
   return { faults, showsFrom: at + delay, isQuiet: false };
 }
@@ -112,15 +112,15 @@ function delayRequest(random: RandomStream, cause: ReactionCause, sent: readonly
 function restartCutOff(
   random: RandomStream,
   cause: ReactionCause,
-  { rare, storage }: DesignSurvey,
+  { rare, storage }: DesignProfile,
 ): ReactionInterruption {
   const { outage, at, pace } = cause;
   const { step, count } =
     rare.length > 0 && random.chance(1, 4) ? { step: random.pick(rare), count: 1 } : random.pick(DISK_STEPS);
   const trigger = { step, nth: random.between(1, count), there: true };
   const faults = [
-    { ...strike(at, drawPercent(random, pace, 150, 300), ALL_NODES, FROM_NODES), trigger },
-    { ...strike(at, storage.downtime + random.between(0, 19) * MILLISECOND, ALL_NODES, random.pick(CRASHES)), trigger },
+    { ...inject(at, drawPercent(random, pace, 150, 300), ALL_NODES, FROM_NODES), trigger },
+    { ...inject(at, storage.downtime + random.between(0, 19) * MILLISECOND, ALL_NODES, random.pick(CRASHES)), trigger },
   ];
   // Nodes notice a return at once, but a failure only after a timeout.
   return { faults, showsFrom: Math.max(at, outage.at + pace), isQuiet: random.chance(3, 4) };

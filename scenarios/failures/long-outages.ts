@@ -12,7 +12,7 @@ import type { Fault, FaultSubject, PlannedFault } from "../kit.ts";
 
 const SPAN = 12 * SECOND;
 /** Outlasts every outage, so that a node that returns finds clients that still wait for it. */
-const LONG_PATIENCE = 10 * SECOND;
+const LONG_TIMEOUT = 10 * SECOND;
 
 /**
  * Machines fail for seconds: long enough for an operator to replace the primary, for leases to end, and for data to
@@ -33,7 +33,7 @@ export const longOutages = defineScenario({
     const streams = { random, limits };
     const registers = registerGroups(streams, mixed);
     const drawn = drawCluster(limits);
-    const strike = (): PlannedFault => {
+    const inject = (): PlannedFault => {
       const promotes = faults.chance(1, 4);
       return {
         at: faults.below(SPAN),
@@ -67,7 +67,7 @@ export const longOutages = defineScenario({
       on: { role: "replica", choice: faults.choice() },
       fault: { kind: "operator", action: "resync" },
     };
-    const strikes = Array.from({ length: faults.between(2, 8) }, strike);
+    const injections = Array.from({ length: faults.between(2, 8) }, inject);
     return {
       ...drawn,
       cluster: {
@@ -92,9 +92,9 @@ export const longOutages = defineScenario({
         ...dependentClients(streams, mixed, 2),
       ].map((client) => ({
         ...client,
-        patience: limits.chance(1, 2) ? LONG_PATIENCE : limits.pick([300, 1_000]) * MILLISECOND,
+        patience: limits.chance(1, 2) ? LONG_TIMEOUT : limits.pick([300, 1_000]) * MILLISECOND,
       })),
-      faults: [...strikes, ...(faults.chance(1, 2) ? [resync] : [])].sort((a, b) => a.at - b.at),
+      faults: [...injections, ...(faults.chance(1, 2) ? [resync] : [])].sort((a, b) => a.at - b.at),
       onCall: { reaction: limits.pick([50, 500]) * MILLISECOND },
       healing: { after: 2 * SPAN, core: faults.choice() },
     };

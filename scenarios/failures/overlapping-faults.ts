@@ -9,8 +9,8 @@ import { limitedCluster, PlanBuilder } from "../definition/plan-builder.ts";
 import { defineScenario, hold, holdEverywhere, machines } from "../kit.ts";
 import type { DrawnPlan, Duration, Fault, FaultSubject, RandomStream, Scenario } from "../kit.ts";
 import { anyOf, CRASHES, FROM_NODES, PRIMARY } from "../schedules/schedule.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { measureMoment, paceOfFailover } from "../survey/pace.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { measureMoment, paceOfFailover } from "../profile/pace.ts";
 
 export const OVERLAPPING_FAULTS = "overlapping-faults";
 
@@ -22,21 +22,21 @@ interface OpenFault {
   readonly faults: readonly Fault[];
 }
 
-export function overlappingFaultsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+export function overlappingFaultsOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   return defineScenario({
     name: OVERLAPPING_FAULTS,
     summary: "a few crashes, pauses and partitions overlap, and a write follows the beginning and the end of each",
     expectations: [...hold("raft:read-index"), ...holdEverywhere()],
     createsSteps: true,
     drawsSettings: false,
-    plan: (random) => drawOverlaps(new PlanBuilder(design, paceOfFailover(survey)), survey, random("course")),
+    plan: (random) => drawOverlaps(new PlanBuilder(design, paceOfFailover(profile)), profile, random("course")),
   });
 }
 
-function drawOverlaps(plan: PlanBuilder, survey: DesignSurvey, random: RandomStream): DrawnPlan {
+function drawOverlaps(plan: PlanBuilder, profile: DesignProfile, random: RandomStream): DrawnPlan {
   const [workload = "register"] = supportedWorkloads(plan.design);
   const { change, read } = keyedOperations(workload);
-  const moment = measureMoment(survey.storage);
+  const moment = measureMoment(profile.storage);
   const open: OpenFault[] = [];
   let [now, serial] = [0, 0];
 
@@ -48,7 +48,7 @@ function drawOverlaps(plan: PlanBuilder, survey: DesignSurvey, random: RandomStr
     plan.addSteps(
       { ...client, keepAlive: true, healthChecks: true },
       { wait: 0, at: now + random.pick([1, wait - moment + 1]), operation: change(key) },
-      { wait: 0, operation: read(HOT_KEY), ...(survey.movesPrimary && readAtPrimary) },
+      { wait: 0, operation: read(HOT_KEY), ...(profile.movesPrimary && readAtPrimary) },
     );
     now += wait;
   };
@@ -62,10 +62,10 @@ function drawOverlaps(plan: PlanBuilder, survey: DesignSurvey, random: RandomStr
   writeAndWait(moment);
   for (let left = random.between(3, 5); left > 0; left--) {
     if (open.length > 0 && random.chance(open.length, 3)) endOne();
-    const on = survey.movesPrimary && random.chance(1, 2) ? PRIMARY : anyOf(random, "node");
+    const on = profile.movesPrimary && random.chance(1, 2) ? PRIMARY : anyOf(random, "node");
     const crash = plan.pickFault(random, CRASHES);
     const faults = random.pick<Fault[]>([[crash], [FROM_NODES], [FROM_NODES, { kind: "pause" }], []]);
-    if (faults.length === 0) plan.inject(now, survey.storage.downtime, on, crash);
+    if (faults.length === 0) plan.inject(now, profile.storage.downtime, on, crash);
     else open.push({ at: now, on, faults });
     step();
   }

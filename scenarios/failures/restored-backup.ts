@@ -3,7 +3,7 @@ import type { PlannedFault } from "../kit.ts";
 import { withFreshKeys } from "../workloads/fresh-keys.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 
-/** The random faults of a round strike within this time. */
+/** The random faults of a round hit within this time. */
 const TROUBLE = 2 * SECOND;
 const STEPS = 30;
 
@@ -32,8 +32,8 @@ export const restoredBackup = defineScenario({
         span: TROUBLE,
         longest: TROUBLE / 2,
       }).map((fault) => ({ ...fault, at: at + fault.at }));
-      const calmFrom = Math.max(at, ...trouble.map((fault) => fault.at + fault.lasts));
-      const lost = calmFrom + moments.between(3_100, 5_000) * MILLISECOND;
+      const faultFreeFrom = Math.max(at, ...trouble.map((fault) => fault.at + fault.lasts));
+      const lost = faultFreeFrom + moments.between(3_100, 5_000) * MILLISECOND;
       const lasts = moments.between(10, 500) * MILLISECOND;
       faults.push(...trouble, {
         at: lost,

@@ -1,6 +1,6 @@
 import { defineScenario, drawCluster, drawFaultOf, hold, MILLISECOND, SECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, Duration, RandomStream, ReadTarget } from "../kit.ts";
-import { anyOf, PRIMARY, SPREAD_KEYS, strike } from "../schedules/schedule.ts";
+import { anyOf, PRIMARY, SPREAD_KEYS, inject } from "../schedules/schedule.ts";
 
 const STOPS = SECOND;
 /** Long enough for every lease to run out, and for every design to replace its primary. */
@@ -11,7 +11,7 @@ const WRITES = 24;
 
 /**
  * The machine of a node is suspended for longer than its lease, while clients go on writing elsewhere. When it wakes,
- * clients that knew it before read from it. The fault strikes even if it is beyond the fault model, so what matters is
+ * clients that knew it before read from it. The fault hits even if it is beyond the fault model, so what matters is
  * the outcome for the data: a mode that relies on a lease is not held to its promises here.
  */
 export const stoppedClock = defineScenario({
@@ -25,7 +25,7 @@ export const stoppedClock = defineScenario({
     const isPrimary = limits.chance(1, 2);
     const on = isPrimary ? PRIMARY : anyOf(faults, "replica");
     // In half of the plans, clients reach the machine a moment before the other nodes do.
-    const late = strike(STOPS, WAKES - STOPS + 2 * AROUND, on, { kind: "partition", shape: "from-nodes" });
+    const late = inject(STOPS, WAKES - STOPS + 2 * AROUND, on, { kind: "partition", shape: "from-nodes" });
     return {
       ...drawn,
       cluster: {
@@ -42,7 +42,7 @@ export const stoppedClock = defineScenario({
       ]),
       faults: [
         ...(faults.chance(1, 2) ? [late] : []),
-        strike(STOPS, WAKES - STOPS, on, drawFaultOf(random("clock"), "suspend")),
+        inject(STOPS, WAKES - STOPS, on, drawFaultOf(random("clock"), "suspend")),
       ],
       unbounded: true,
       onCall: { reaction: 500 * MILLISECOND },

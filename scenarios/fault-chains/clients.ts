@@ -5,7 +5,7 @@
  */
 
 import type { WatchedChange } from "../checklist/replication/changes.ts";
-import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
+import type { ClusterPlan } from "../checklist/replication/cluster-plan.ts";
 import type { Duration } from "../kit.ts";
 
 /** The first changes of a round begin up to this many messages before its fault, which meets each at another step. */
@@ -16,7 +16,7 @@ const CHANGES_PER_KEY = 24;
 const COMPARED_KEYS = 10;
 
 export class ChainClients {
-  private readonly cluster: ClusterCourse;
+  private readonly cluster: ClusterPlan;
   /** Of eight changes, this many have a key of their own. */
   private readonly ownInEight: number;
   /** Of four successors, this many get a change at once. Some mistakes need a leader that has written nothing. */
@@ -29,8 +29,8 @@ export class ChainClients {
   private readonly own: WatchedChange[] = [];
   private changesLeft = 0;
 
-  constructor(cluster: ClusterCourse) {
-    const { random } = cluster.course;
+  constructor(cluster: ClusterPlan) {
+    const { random } = cluster.builder;
     this.cluster = cluster;
     this.ownInEight = random.pick([0, 1, 2, 4]);
     this.changedInFour = random.pick([1, 3, 4]);
@@ -39,11 +39,11 @@ export class ChainClients {
     this.createRival = () => cluster.watchers.changes.createNext();
   }
 
-  /** Plans the clients of a round that begins at the present time of the course. */
+  /** Plans the clients of a round that begins at the present time of the schedule. */
   watchRound(length: Duration): void {
     const { cluster } = this;
-    const { course, watchers, replicas, hop } = cluster;
-    const { random, now: from } = course;
+    const { builder, watchers, replicas, hop } = cluster;
+    const { random, now: from } = builder;
     const earlier = watchers.planned.slice(-2);
     if (this.changesLeft <= 0) this.beginKey();
     const drawStart = (): Duration => from - random.below(HOPS_BEFORE_FAULT * hop);
@@ -59,14 +59,14 @@ export class ChainClients {
 
   compareReplicas(): void {
     const { cluster } = this;
-    const { random } = cluster.course;
+    const { random } = cluster.builder;
     const half = random.shuffle(this.shared).slice(0, COMPARED_KEYS / 2);
     cluster.readBack(cluster.replicas, [...half, ...random.shuffle(this.own)].slice(0, COMPARED_KEYS));
   }
 
   private watchTakeover(from: Duration, until: Duration, latest: WatchedChange): void {
-    const { course, watchers, hop } = this.cluster;
-    const { random } = course;
+    const { builder, watchers, hop } = this.cluster;
+    const { random } = builder;
     const asked = random.chance(1, 4) ? latest : undefined;
     if (random.chance(1, 2)) watchers.askLeader(from + random.below(hop), until, this.createChange(), asked);
     watchers.readAtSuccessor(from, until, latest);
@@ -76,8 +76,8 @@ export class ChainClients {
 
   /** Without a leader, only the protocol orders the changes and the reads that different nodes get at once. */
   private compete(from: Duration, until: Duration): void {
-    const { course, watchers, replicas, hop } = this.cluster;
-    const { random } = course;
+    const { builder, watchers, replicas, hop } = this.cluster;
+    const { random } = builder;
     for (const member of random.shuffle(replicas).slice(0, 2)) {
       const rival = watchers.change(from + random.below(2 * hop), member, this.createShared());
       watchers.readBack(random.between(from, until), random.shuffle(replicas).slice(0, 3), [rival]);
@@ -97,9 +97,9 @@ export class ChainClients {
   }
 
   private createChange(): WatchedChange {
-    const { course, watchers } = this.cluster;
-    if (!course.random.chance(this.ownInEight, 8)) return this.createShared();
-    const change = course.random.chance(1, 3) ? watchers.changes.createUnrepeatable() : watchers.changes.createNext();
+    const { builder, watchers } = this.cluster;
+    if (!builder.random.chance(this.ownInEight, 8)) return this.createShared();
+    const change = builder.random.chance(1, 3) ? watchers.changes.createUnrepeatable() : watchers.changes.createNext();
     this.own.push(change);
     return change;
   }

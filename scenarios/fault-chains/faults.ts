@@ -3,7 +3,7 @@
 import { ANY_MESSAGE, type Step, type Trigger } from "../../runs/faults/trigger.ts";
 import { restartsCheaply } from "../../topologies/definition/real-program.ts";
 import { drawAddedFault, listAddedKinds } from "../checklist/added-fault-items.ts";
-import type { ClusterCourse } from "../checklist/replication/cluster-course.ts";
+import type { ClusterPlan } from "../checklist/replication/cluster-plan.ts";
 import * as failures from "../checklist/replication/failures.ts";
 import { measureRestart, slowSyncs, type Failure } from "../checklist/replication/failures.ts";
 import { findTakeover } from "../checklist/replication/members.ts";
@@ -23,21 +23,21 @@ type Victim = "leader" | "follower" | "node" | "pair";
 const VICTIMS: readonly Victim[] = ["leader", "leader", "leader", "follower", "node", "pair", "pair"];
 
 export class ChainFaults {
-  private readonly cluster: ClusterCourse;
+  private readonly cluster: ClusterPlan;
   private readonly random: RandomStream;
   private readonly length: Duration;
   private readonly victims: readonly Victim[];
   private readonly absences: readonly Failure[];
   /** The faults that wait for a step. */
   private readonly interruptions: readonly Fault[];
-  /** The faults that strike another node for a part of a round. */
+  /** The faults that hit another node for a part of a round. */
   private readonly disturbances: readonly Fault[];
   private readonly actions: readonly string[];
   /** Of four rounds, so many have each of these. */
   private readonly inFour: Readonly<Record<"action" | "interruption" | "disturbance", number>>;
 
-  constructor(cluster: ClusterCourse) {
-    const { random, design } = cluster.course;
+  constructor(cluster: ClusterPlan) {
+    const { random, design } = cluster.builder;
     const drawSome = <Kind>(all: readonly Kind[], min: number, max: number): Kind[] =>
       random.shuffle(all).slice(0, random.between(min, max));
     this.cluster = cluster;
@@ -58,7 +58,7 @@ export class ChainFaults {
     };
   }
 
-  /** Plans a round that begins at the present time of the course, and returns its length. */
+  /** Plans a round that begins at the present time of the schedule, and returns its length. */
   addRound(): Duration {
     const { random, inFour } = this;
     const isInterrupted = random.chance(inFour.interruption, 4);
@@ -70,17 +70,17 @@ export class ChainFaults {
   /** Slow links give each step of a protocol its own moment. A late message arrives in a later round than its own. */
   delayMessagesSince(from: Duration): void {
     const { cluster, random } = this;
-    const { course } = cluster;
-    cluster.slowLinks(from, course.now);
+    const { builder } = cluster;
+    cluster.slowLinks(from, builder.now);
     const rates = random.pick([
       { late: ALWAYS / 4, maxDelay: cluster.failovers(0.15) },
       { late: ALWAYS / 10, maxDelay: cluster.failovers(0.4) },
       { late: ALWAYS / 25, maxDelay: cluster.failovers(1) },
     ]);
     // In a cluster with a leader, long delays mostly cause elections, which the other faults cause too.
-    const isCalm = cluster.leadership !== "none" && random.chance(5, 6);
-    for (const fault of isCalm ? [] : this.keepTolerated([{ kind: "unreliable-messages", ...rates }]))
-      cluster.course.inject(from, course.now - from, course.stores, fault);
+    const isFaultFree = cluster.leadership !== "none" && random.chance(5, 6);
+    for (const fault of isFaultFree ? [] : this.keepTolerated([{ kind: "unreliable-messages", ...rates }]))
+      cluster.builder.inject(from, builder.now - from, builder.stores, fault);
   }
 
   private listAbsences(): Failure[] {
@@ -98,7 +98,7 @@ export class ChainFaults {
         PAUSED,
         cutLinkTo(this.drawNode()),
       ];
-    const kills = restartsCheaply(this.cluster.course.design) ? [KILLED, KILLED, KILLED] : [KILLED];
+    const kills = restartsCheaply(this.cluster.builder.design) ? [KILLED, KILLED, KILLED] : [KILLED];
     const usual = [...kills, CUT_OFF, CUT_OFF, DISCONNECTED, PAUSED, POWER_LOST_BEFORE_SYNC];
     return [
       ...usual,
@@ -132,16 +132,16 @@ export class ChainFaults {
   }
 
   private keepTolerated(faults: readonly Fault[]): Fault[] {
-    return faults.filter((fault) => this.cluster.course.tolerates(fault));
+    return faults.filter((fault) => this.cluster.builder.tolerates(fault));
   }
 
   private addAbsence(isInterrupted: boolean): Duration {
     const { cluster, random, absences } = this;
-    const { now } = cluster.course;
+    const { now } = cluster.builder;
     const victim = random.pick(this.victims);
     // Nobody has to take over from a follower, so a short absence lets it lag just as well.
     const length = Math.floor(this.length / (random.chance(victim === "follower" ? 3 : 1, 6) ? 3 : 1));
-    if (absences.length > 0) random.pick(absences).strike(cluster, this.address(victim), length);
+    if (absences.length > 0) random.pick(absences).inject(cluster, this.address(victim), length);
     if (isInterrupted) this.interrupt(now, now + length, this.drawStepOfRecovery());
     return length;
   }
@@ -149,16 +149,16 @@ export class ChainFaults {
   /** The nodes of the previous round get a moment to return, because most actions need them. */
   private addAction(isInterrupted: boolean): Duration {
     const { cluster, random } = this;
-    const { now } = cluster.course;
+    const { now } = cluster.builder;
     const pause = cluster.failovers(0.25);
     const length = pause + (isInterrupted ? Math.floor(this.length / 2) : cluster.approach);
     const fault: Fault = { kind: "operator", action: random.pick(this.actions) };
-    cluster.course.inject(now + pause, 0, cluster.chooseReplica().subject, fault);
+    cluster.builder.inject(now + pause, 0, cluster.chooseReplica().subject, fault);
     if (isInterrupted) this.interrupt(now + pause, now + length, this.drawUnusualMessage());
     return length;
   }
 
-  /** Strikes the leader, or the node that takes a step, for the rest of the round or for a restart. */
+  /** Hits the leader, or the node that takes a step, for the rest of the round or for a restart. */
   private interrupt(at: Duration, until: Duration, trigger: Trigger): void {
     const { cluster, random } = this;
     const isSync = "call" in trigger.step;
@@ -166,15 +166,15 @@ export class ChainFaults {
     const fault = random.pick(isSync && crashes.length > 0 ? crashes : this.interruptions);
     const isBrief = fault !== FROM_NODES && random.chance(cluster.leadership === "none" ? 3 : 1, 4);
     const timing = { trigger: { ...trigger, there: random.chance(isSync ? 3 : 1, 4) }, until };
-    cluster.course.inject(at, isBrief ? measureRestart(cluster) : until - at, cluster.chooseLeader(), fault, timing);
+    cluster.builder.inject(at, isBrief ? measureRestart(cluster) : until - at, cluster.chooseLeader(), fault, timing);
   }
 
   /** The fault may outlast its round, so that two nodes lag by different amounts. */
   private disturb(length: Duration): void {
     const { cluster, random } = this;
     const lasts = random.between(cluster.hop, Math.floor(this.length * random.pick([0.1, 0.5, 2])) + cluster.hop);
-    cluster.course.inject(
-      cluster.course.now + random.pick([0, random.below(length)]),
+    cluster.builder.inject(
+      cluster.builder.now + random.pick([0, random.below(length)]),
       lasts,
       this.drawNode(),
       random.pick(this.disturbances),
@@ -187,13 +187,13 @@ export class ChainFaults {
     const takeover = findTakeover(cluster.subject);
     const after = takeover !== undefined && random.chance(3, 4) && { after: takeover };
     if (random.chance(1, 2)) return { ...this.drawUnusualMessage(), ...after };
-    return { step: SYNCED, nth: random.pick([1, 1, 1, 2, 2, 3, 5]), by: cluster.course.stores, ...after };
+    return { step: SYNCED, nth: random.pick([1, 1, 1, 2, 2, 3, 5]), by: cluster.builder.stores, ...after };
   }
 
   private drawUnusualMessage(): Trigger {
     const { cluster, random } = this;
     const unusual = { quiet: cluster.failovers(0.4) };
-    return { step: random.pick(MESSAGE_STEPS), unusual, nth: random.between(1, 8), by: cluster.course.stores };
+    return { step: random.pick(MESSAGE_STEPS), unusual, nth: random.between(1, 8), by: cluster.builder.stores };
   }
 
   private address(victim: Victim): FaultSubject {

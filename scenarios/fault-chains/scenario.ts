@@ -1,12 +1,12 @@
 import { msg } from "../../host/text/translatable.ts";
 import { PlanError } from "../../runs/plans/plan-error.ts";
 import { restartsCheaply } from "../../topologies/definition/real-program.ts";
-import { Course } from "../checklist/course.ts";
-import { ClusterCourse, SHORT_OUTAGE } from "../checklist/replication/cluster-course.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import { ItemPlan } from "../checklist/item-plan.ts";
+import { ClusterPlan, SHORT_OUTAGE } from "../checklist/replication/cluster-plan.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import { defineScenario, type Scenario } from "../kit.ts";
-import { isReplicated } from "../survey/node-roles.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
+import { isReplicated } from "../profile/node-roles.ts";
+import { PROFILED } from "../profile/profile-plan.ts";
 import { ChainClients } from "./clients.ts";
 import { ChainFaults } from "./faults.ts";
 
@@ -18,7 +18,7 @@ const ROUNDS = { cheap: 20, costly: 8 };
  * returns just when another one leaves. Most mistakes also need a second fault within a short window, so further faults
  * count the steps of a takeover or a recovery.
  */
-export function faultChainsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+export function faultChainsOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   return defineScenario({
     name: "fault-chains",
     summary:
@@ -28,26 +28,26 @@ export function faultChainsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
     tunesBuiltInDesigns: false,
 
     plan(streams) {
-      if (!isReplicated(survey))
+      if (!isReplicated(profile))
         throw new PlanError(msg`fault-chains needs a cluster; 'faultline hunt' chooses the scenarios that fit`);
       const random = streams("course");
-      const course = new Course(design, survey, random);
-      const cluster = new ClusterCourse(course, { ...survey, design });
+      const builder = new ItemPlan(design, profile, random);
+      const cluster = new ClusterPlan(builder, { ...profile, design });
       cluster.useWatchers();
       if (random.chance(1, 3)) cluster.useSmallestSettings();
       const faults = new ChainFaults(cluster);
       const clients = new ChainClients(cluster);
       cluster.beginRound();
-      const start = course.now - cluster.approach;
+      const start = builder.now - cluster.approach;
       for (let left = ROUNDS[restartsCheaply(design) ? "cheap" : "costly"]; left > 0; left--) {
         const length = faults.addRound();
         clients.watchRound(length);
-        course.now += length;
+        builder.now += length;
       }
       faults.delayMessagesSince(start);
-      course.now += cluster.failovers(SHORT_OUTAGE);
+      builder.now += cluster.failovers(SHORT_OUTAGE);
       clients.compareReplicas();
-      return { ...course.finish(), onCall: SURVEYED.onCall };
+      return { ...builder.finish(), onCall: PROFILED.onCall };
     },
   });
 }

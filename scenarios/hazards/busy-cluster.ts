@@ -7,7 +7,7 @@ export type Streams = (purpose: string) => RandomStream;
 /** With so few keys, a read from an outdated copy soon meets a newer write. */
 export const KEYS = 3;
 
-/** The roles that random faults strike. */
+/** The roles that random faults hit. */
 export const ANY_ROLE = ["primary", "replica", "node", "disk", "client"] as const;
 
 /** A supervisor's default lease of 30 s would outlast every fault, so that it would never replace a primary. */
@@ -85,7 +85,7 @@ function readingBack(random: RandomStream, client: ClientPlan): ClientPlan {
 }
 
 /**
- * Slows the primary's own disk, so that it takes longer to replace tables and manifest. It strikes even a single node.
+ * Slows the primary's own disk, so that it takes longer to replace tables and manifest. It hits even a single node.
  */
 export function slowPrimary(lasts: Duration): PlannedFault {
   return {

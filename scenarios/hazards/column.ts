@@ -16,7 +16,7 @@ export interface DesignTraits {
   readonly replicas: number;
 }
 
-const USUAL_TRAITS: DesignTraits = { longestTimer: TIMERS.longest, replicas: 2 };
+const DEFAULT_TRAITS: DesignTraits = { longestTimer: TIMERS.longest, replicas: 2 };
 
 /** The scenario of a column. Its own plans are for three nodes that declare no longer timer. */
 export interface Column extends Scenario {
@@ -30,7 +30,7 @@ interface ColumnDefinition extends Omit<Parameters<typeof defineScenario>[0], "p
 export function defineColumn({ plan, ...rest }: ColumnDefinition): Column {
   const fitTo = (traits: DesignTraits): Scenario =>
     defineScenario({ ...rest, plan: (random, seed = 1) => plan(random, seed, traits) });
-  return { ...fitTo(USUAL_TRAITS), fitTo };
+  return { ...fitTo(DEFAULT_TRAITS), fitTo };
 }
 
 /** Returns the length of a fault during which every timer ends, even one that starts late or is checked seldom. */

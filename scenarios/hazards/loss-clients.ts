@@ -3,8 +3,8 @@ import { keyName, MILLISECOND, readingFromPrimary, SECOND, TO_PRIMARY } from "..
 import type { ClientPlan, ClientStep, Duration } from "../kit.ts";
 import { busyClients, KEYS, type Streams } from "./busy-cluster.ts";
 import { onLogScale, TIMERS } from "./column.ts";
-import { clientOf, scattered, withShortTimeout, writeAt, type Course } from "./course.ts";
-import type { TimedCourse } from "./timed-loss.ts";
+import { clientOf, scattered, withShortTimeout, writeAt, type Schedule } from "./schedule.ts";
+import type { TimedSchedule } from "./timed-loss.ts";
 
 /** A little longer than a client waits for an answer. */
 const RETRY_INTERVAL: Duration = 380 * MILLISECOND;
@@ -12,16 +12,16 @@ const RETRY_INTERVAL: Duration = 380 * MILLISECOND;
 const PROBES = 18;
 const SHARED_KEYS = Array.from({ length: KEYS }, (_, key) => keyName(key));
 
-export function usualClients(random: Streams, { first, lost, returns }: Course): ClientPlan[] {
+export function defaultClients(random: Streams, { first, lost, returns }: Schedule): ClientPlan[] {
   const busy = busyClients(random, lost, 8, 4).map(readingFromPrimary);
   const impatient = [...busy, scattered(first - 40 * MILLISECOND, lost), prober(lost, RETRY_INTERVAL)];
   const sleepers = SHARED_KEYS.map((key, place) => sleeper(place, returns + (place + 1) * 100 * MILLISECOND, [key]));
   return [earlyWriter(), ...impatient.map(withShortTimeout), ...sleepers];
 }
 
-/** Returns clients that write and read in every phase of a course. @param end when the last fault ends */
-export function timedClients(random: Streams, course: TimedCourse, end: Duration): ClientPlan[] {
-  const { first, second, lost, returns } = course;
+/** Returns clients that write and read in every phase of a schedule. @param end when the last fault ends */
+export function timedClients(random: Streams, schedule: TimedSchedule, end: Duration): ClientPlan[] {
+  const { first, second, lost, returns } = schedule;
   const busy = busyClients(random, first + 2 * TIMERS.shortest, 8, 4).map(readingFromPrimary);
   const beforeSecond = onLogScale(MILLISECOND / 2, 20 * MILLISECOND, 2).map((time) => second - time);
   const wakings = [0, ...onLogScale(SECOND / 2, end - returns, 1.7)].map((time) => returns + 50 * MILLISECOND + time);

@@ -7,13 +7,13 @@ import { ANY_ROLE, busyClients, KEYS, type Streams } from "./busy-cluster.ts";
 import {
   crashPrimary,
   destroyDisk,
-  drawCourse,
+  drawSchedule,
   isolatePrimary,
   planLoss,
   scattered,
   withShortTimeout,
   type PrimaryLoss,
-} from "./course.ts";
+} from "./schedule.ts";
 import { DISK_LOST, expectationsWith, PRIMARY_AWAY, WITHIN_SEEDS } from "./expectations.ts";
 
 /**
@@ -50,17 +50,17 @@ export const diskLostHazard = defineScenario({
   plan: (random) => losePrimary(random, destroyDisk, ["kill", "partition", "connection-reset"]),
 });
 
-/** @param classes the kinds of random faults that strike while the successor takes its first writes */
+/** @param classes the kinds of random faults that hit while the successor takes its first writes */
 function losePrimary(random: Streams, loss: PrimaryLoss, classes: readonly DrawnKind[]): DrawnPlan {
-  const course = drawCourse(random, 100 * MILLISECOND, RETURNS);
-  const { lost } = course;
+  const schedule = drawSchedule(random, 100 * MILLISECOND, RETURNS);
+  const { lost } = schedule;
   const span = 400 * MILLISECOND;
   const later = drawFaults(random("faults"), { classes, roles: ANY_ROLE, span, longest: span });
   const early = [...busyClients(random, lost, 8, 4), scattered(lost / 4, lost)].map(withShortTimeout);
   return planLoss(
     random,
     [...early, latecomer(random("latecomer")), sleeper(random("sleeper"))],
-    [...loss(course, random), ...later.map((fault) => ({ ...fault, at: REPLACED + fault.at }))],
+    [...loss(schedule, random), ...later.map((fault) => ({ ...fault, at: REPLACED + fault.at }))],
   );
 }
 

@@ -10,7 +10,7 @@ import type { ClientStep, DrawnPlan, Duration, PlannedFault, Scenario } from "..
 import { listSafeActions } from "../operator-actions/scenario.ts";
 import type { Hazard } from "./all.ts";
 import { KEYS, type Streams } from "./busy-cluster.ts";
-import { hasUsualCourse } from "./timed-loss.ts";
+import { hasDefaultSchedule } from "./timed-loss.ts";
 
 /** Servers go on setting themselves up after their first answer. The files that they then replace are no compaction. */
 const SETTLING: Duration = SECOND;
@@ -30,7 +30,7 @@ export function fitToProgram(scenario: Scenario, hazard: Hazard, design: Topolog
       const losing = { ...drawn, cluster };
       // A fixed primary has no failover to wait for. A longer loss of its shared disk would only delay its recovery.
       const hasFixedPrimary = design.failover === false && design.leaderless !== true;
-      return hasFixedPrimary || !hasUsualCourse(seed) ? postpone(losing) : postpone(losing, prolongLoss);
+      return hasFixedPrimary || !hasDefaultSchedule(seed) ? postpone(losing) : postpone(losing, prolongLoss);
     }
     const lagging = { ...drawn, cluster, faults: faults.map((fault) => fitReplicaFault(fault, design, placement)) };
     return postpone(hazard.fileChange !== undefined ? provokeCompactions(lagging, design, random) : lagging);
@@ -41,7 +41,7 @@ export function fitToProgram(scenario: Scenario, hazard: Hazard, design: Topolog
 
 /**
  * The plans shorten the timeouts of models, but a real cluster keeps its own, and may need ten seconds to fail over. So in
- * the usual course, the time counts double after the first second, in which the primary is lost.
+ * the default schedule, the time counts double after the first second, in which the primary is lost.
  */
 function prolongLoss(time: Duration): Duration {
   return time + Math.max(0, time - SECOND);

@@ -1,9 +1,9 @@
 /** What follows the busy start of the columns A, B and F in some seeds: one replica is away while clients go on. */
 import { keyName, MILLISECOND, SECOND, TO_PRIMARY } from "../kit.ts";
 import type { ClientPlan, ClientStep, DrawnPlan, Duration, Fault, PlannedFault } from "../kit.ts";
-import { ALL, strike } from "../schedules/schedule.ts";
+import { ALL, inject } from "../schedules/schedule.ts";
 import { lastingUntil, onLogScale, outlast, TIMERS, type DesignTraits } from "./column.ts";
-import { clientOf, REPLICA, withShortTimeout, writeAt } from "./course.ts";
+import { clientOf, REPLICA, withShortTimeout, writeAt } from "./schedule.ts";
 
 /** By then, the clients of the busy start are done. */
 const FIRST_OUTAGE: Duration = 2 * SECOND;
@@ -60,7 +60,7 @@ export function withOutages(plan: DrawnPlan, lengths: readonly Duration[], { fau
   const readers = pauses.length > 0 ? interruptedReaders(pauses) : [];
   const patient = [...REPLICAS.map((replica) => waitingWriter(spans, replica)), ...readers];
   const restarts = fault.kind === "kill" ? spans.map(restartOther) : [];
-  const outages = spans.map(({ from, lasts }) => strike(from, lasts, REPLICA, fault));
+  const outages = spans.map(({ from, lasts }) => inject(from, lasts, REPLICA, fault));
   return lastingUntil(end, {
     ...plan,
     clients: [
@@ -77,16 +77,16 @@ export function withOutages(plan: DrawnPlan, lengths: readonly Duration[], { fau
  * manifest for its reads is paused a little earlier, between the manifest and the tables that it names.
  */
 function interruptReads({ from, lasts }: Span): PlannedFault[] {
-  const early = strike(from - LEAD, lasts + LEAD, REPLICA, { kind: "pause" });
+  const early = inject(from - LEAD, lasts + LEAD, REPLICA, { kind: "pause" });
   return [
-    strike(from - LEAD, LEAD, { role: "replica", choice: 0, count: ALL }, { kind: "slow-link", latency: LATENCY }),
+    inject(from - LEAD, LEAD, { role: "replica", choice: 0, count: ALL }, { kind: "slow-link", latency: LATENCY }),
     { ...early, until: from + lasts, trigger: { step: { event: "manifest-read" }, nth: 1 } },
   ];
 }
 
 /** Restarts the other replica before an outage, so that it has loaded a manifest but has not opened its tables. */
 function restartOther({ from }: Span): PlannedFault {
-  return strike(from - 3 * LEAD, LATENCY, { role: "replica", choice: 1 }, { kind: "kill" });
+  return inject(from - 3 * LEAD, LATENCY, { role: "replica", choice: 1 }, { kind: "kill" });
 }
 
 /**

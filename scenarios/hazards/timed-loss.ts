@@ -1,11 +1,11 @@
-/** The runs of the columns C to E in which the faults have other lengths than in the usual course. */
+/** The runs of the columns C to E in which the faults have other lengths than in the default schedule. */
 import { MILLISECOND, SECOND } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, PlannedFault } from "../kit.ts";
-import { ALL, FROM_NODES, PRIMARY, strike } from "../schedules/schedule.ts";
+import { ALL, FROM_NODES, PRIMARY, inject } from "../schedules/schedule.ts";
 import { outlast, TIMERS, type DesignTraits } from "./column.ts";
-import type { Course } from "./course.ts";
+import type { Schedule } from "./schedule.ts";
 
-/** The lengths of the phases of a course. */
+/** The lengths of the phases of a schedule. */
 interface Lengths {
   /** The first replica is away. */
   readonly one: Duration;
@@ -19,7 +19,7 @@ interface Lengths {
   readonly apart?: Duration;
 }
 
-export interface TimedCourse extends Course {
+export interface TimedSchedule extends Schedule {
   readonly late: Duration;
   readonly apart: Duration;
   readonly replicas: number;
@@ -31,7 +31,7 @@ const BRIEF: Duration = TIMERS.shortest / 2;
 const GAP: Duration = 20 * MILLISECOND;
 
 /**
- * Returns the lengths of a seed; undefined if it has the usual course. Five seeds, which every cell gets, cover both ends
+ * Returns the lengths of a seed; undefined if it has the default schedule. Five seeds, which every cell gets, cover both ends
  * and the middle of the range. No primary is away for 5 s to 15 s, because a real cluster may need that long to fail over,
  * and would count as offline.
  */
@@ -51,12 +51,12 @@ function chooseLengths(seed: number, long: Duration): Lengths | undefined {
   return turns.at((seed - 1) % turns.length);
 }
 
-export function hasUsualCourse(seed: number): boolean {
+export function hasDefaultSchedule(seed: number): boolean {
   return chooseLengths(seed, TIMERS.longest) === undefined;
 }
 
-/** Returns the course of a seed; undefined if that is the usual one. @param first when the first replica drops out */
-export function chooseCourse(seed: number, first: Duration, traits: DesignTraits): TimedCourse | undefined {
+/** Returns the schedule of a seed; undefined if that is the usual one. @param first when the first replica drops out */
+export function chooseSchedule(seed: number, first: Duration, traits: DesignTraits): TimedSchedule | undefined {
   const lengths = chooseLengths(seed, outlast(traits));
   if (lengths === undefined) return undefined;
   const { one, all, away, late = 0, apart = SECOND } = lengths;
@@ -64,56 +64,56 @@ export function chooseCourse(seed: number, first: Duration, traits: DesignTraits
   return { first, second, lost, returns: lost + away, late, apart, replicas: traits.replicas };
 }
 
-/** Plans the faults of one way to lose the primary. The last one strikes the primary. */
-export type TimedLoss = (course: TimedCourse) => PlannedFault[];
+/** Plans the faults of one way to lose the primary. The last one hits the primary. */
+export type TimedLoss = (schedule: TimedSchedule) => PlannedFault[];
 
-export const timedPartition: TimedLoss = (course) => {
-  const { lost, returns, apart } = course;
+export const timedPartition: TimedLoss = (schedule) => {
+  const { lost, returns, apart } = schedule;
   // A late replica would delay the failover until the lease of the primary has ended, while clients could still ask it.
-  const late = apart > SECOND ? 0 : course.late;
+  const late = apart > SECOND ? 0 : schedule.late;
   return [
-    ...cutReplicas({ ...course, late }),
-    strike(lost, returns + apart - lost, PRIMARY, FROM_NODES),
-    losePrimary(course, PRIMARY, { kind: "partition", shape: "isolate" }),
+    ...cutReplicas({ ...schedule, late }),
+    inject(lost, returns + apart - lost, PRIMARY, FROM_NODES),
+    losePrimary(schedule, PRIMARY, { kind: "partition", shape: "isolate" }),
   ];
 };
 
-export const timedCrash: TimedLoss = (course) => {
-  const { second, replicas } = course;
+export const timedCrash: TimedLoss = (schedule) => {
+  const { second, replicas } = schedule;
   const others: FaultSubject = { role: "replica", choice: 0, count: ALL };
   // The last writes must reach the replicas without reaching their disks, in case they acknowledge before they sync.
-  const slowDisks = strike(second - GAP, GAP, { ...others, mount: "local" }, { kind: "disk-slow", factor: 200 });
+  const slowDisks = inject(second - GAP, GAP, { ...others, mount: "local" }, { kind: "disk-slow", factor: 200 });
   return [
-    ...takeReplicas(course, { kind: "power-loss" }, [others]),
+    ...takeReplicas(schedule, { kind: "power-loss" }, [others]),
     ...(replicas > 0 ? [slowDisks] : []),
-    { ...losePrimary(course, PRIMARY, { kind: "power-loss" }), duringWrite: true },
+    { ...losePrimary(schedule, PRIMARY, { kind: "power-loss" }), duringWrite: true },
   ];
 };
 
-export const timedDiskLoss: TimedLoss = (course) => [
-  ...cutReplicas(course),
-  losePrimary(course, { role: "disk", choice: 0 }, { kind: "wipe" }),
+export const timedDiskLoss: TimedLoss = (schedule) => [
+  ...cutReplicas(schedule),
+  losePrimary(schedule, { role: "disk", choice: 0 }, { kind: "wipe" }),
 ];
 
 /** The primary still reaches its coordinator, so it may decide to go on alone. No replica reaches another. */
-function cutReplicas(course: TimedCourse): PlannedFault[] {
-  const others = Array.from({ length: Math.max(1, course.replicas - 1) }, (_, place) => place + 1);
+function cutReplicas(schedule: TimedSchedule): PlannedFault[] {
+  const others = Array.from({ length: Math.max(1, schedule.replicas - 1) }, (_, place) => place + 1);
   return takeReplicas(
-    course,
+    schedule,
     FROM_NODES,
     others.map((choice) => ({ role: "replica", choice })),
   );
 }
 
-/** A fault for a replica that does not exist would strike the primary, so a single replica counts as the second. */
-function takeReplicas(course: TimedCourse, fault: Fault, others: readonly FaultSubject[]): PlannedFault[] {
-  const { first, second, lost, late, replicas } = course;
+/** A fault for a replica that does not exist would hit the primary, so a single replica counts as the second. */
+function takeReplicas(schedule: TimedSchedule, fault: Fault, others: readonly FaultSubject[]): PlannedFault[] {
+  const { first, second, lost, late, replicas } = schedule;
   return [
-    ...(replicas > 1 ? [strike(first, lost + GAP - first, { role: "replica", choice: 0 }, fault)] : []),
-    ...(replicas > 0 ? others.map((on) => strike(second, lost + GAP + late - second, on, fault)) : []),
+    ...(replicas > 1 ? [inject(first, lost + GAP - first, { role: "replica", choice: 0 }, fault)] : []),
+    ...(replicas > 0 ? others.map((on) => inject(second, lost + GAP + late - second, on, fault)) : []),
   ];
 }
 
-function losePrimary({ lost, returns }: Course, on: FaultSubject, fault: Fault): PlannedFault {
-  return strike(lost, returns - lost, on, fault);
+function losePrimary({ lost, returns }: Schedule, on: FaultSubject, fault: Fault): PlannedFault {
+  return inject(lost, returns - lost, on, fault);
 }

@@ -10,13 +10,13 @@ import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import { listDrawnKinds } from "../../topologies/definition/fault-model.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import { ALL_NODES, defineScenario, drawFaults, machines } from "../kit.ts";
 import type { ClientPlan, Duration, Fault, FaultSubject, PlannedFault, RandomStream, Scenario } from "../kit.ts";
-import { PRIMARY, strike } from "../schedules/schedule.ts";
+import { PRIMARY, inject } from "../schedules/schedule.ts";
 import { storageClients } from "../storage-faults/clients.ts";
-import { paceOfRounds, READS_PER_ROUND, type StorageCourse, type WriteRound } from "../storage-faults/rounds.ts";
-import { FOR_LARGE_LIMITS, SURVEYED_KEYS, type StorageSurvey } from "../storage-faults/survey.ts";
+import { paceOfRounds, READS_PER_ROUND, type StorageSchedule, type WriteRound } from "../storage-faults/rounds.ts";
+import { FOR_LARGE_LIMITS, PROFILED_KEYS, type StorageProfile } from "../storage-faults/profile.ts";
 
 /** The nodes that go down between two rounds of reads. The operator takes them one after another. */
 interface Stage {
@@ -30,7 +30,7 @@ interface Filling {
   readonly writes: number;
 }
 
-interface UpgradeCourse extends StorageCourse {
+interface UpgradeSchedule extends StorageSchedule {
   readonly stages: readonly (Stage & { readonly at: Duration })[];
   /** The time that the cluster needs to get over the loss of a node. */
   readonly pause: Duration;
@@ -40,16 +40,16 @@ interface UpgradeCourse extends StorageCourse {
 
 const MAX_WRITES_PER_ROUND = 12;
 /**
- * Further writes, which are made only until the new build has cleaned up. The survey began with an empty disk, and a
- * server with more data may wait longer. In a cluster, the survey may also have ended before the first cleanup.
+ * Further writes, which are made only until the new build has cleaned up. The profile began with an empty disk, and a
+ * server with more data may wait longer. In a cluster, the profile may also have ended before the first cleanup.
  */
 const RESERVE = FOR_LARGE_LIMITS;
-/** The calls with which a first start converts the old files. No survey has seen that start, so these are guesses. */
+/** The calls with which a first start converts the old files. No profile has seen that start, so these are guesses. */
 const CONVERTING_CALLS = ["pwrite", "fsync", "rename", "unlink"] as const;
 
-export function rollingUpgradeOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+export function rollingUpgradeOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   const canRollBack = realProgramOf(design)?.upgrade?.canRollBack === true;
-  const ofOldBuild = { ...survey, storage: survey.oldStorage ?? survey.storage };
+  const ofOldBuild = { ...profile, storage: profile.oldStorage ?? profile.storage };
   return defineScenario({
     name: "rolling-upgrade",
     summary: "a server's nodes change from its old build to its new one, one after another and under faults",
@@ -58,21 +58,21 @@ export function rollingUpgradeOf(design: SurveyedDesign, survey: DesignSurvey): 
 
     plan(random, seed = 0) {
       // Runs of real servers are slow, so whether a few of them have a rollback is not left to chance.
-      const stages = drawStages(random("order"), survey.nodes, canRollBack && seed % 2 === 1);
-      const course = drawCourse(random("course"), survey, ofOldBuild.storage, stages);
+      const stages = drawStages(random("order"), profile.nodes, canRollBack && seed % 2 === 1);
+      const schedule = drawSchedule(random("course"), profile, ofOldBuild.storage, stages);
       // Clients fall behind while nodes are down. The healing begins earlier if they are done.
-      const after = 2 * course.end;
+      const after = 2 * schedule.end;
       return {
-        // The course is paced by the survey, so it needs the same machines.
+        // The schedule is paced by the profile, so it needs the same machines.
         ...machines("nvme"),
         cluster: { replicas: 2, engine: {}, build: "old" },
         clients: [
-          ...storageClients(random("clients"), design, ofOldBuild, course),
-          ...planFilling(design, survey, course),
+          ...storageClients(random("clients"), design, ofOldBuild, schedule),
+          ...planFilling(design, profile, schedule),
         ],
         faults: [
-          ...drawSteps(random("steps"), design, survey, course),
-          ...drawOtherFaults(random("faults"), design, survey, course),
+          ...drawSteps(random("steps"), design, profile, schedule),
+          ...drawOtherFaults(random("faults"), design, profile, schedule),
         ],
         healing: { after, core: random("healing").choice() },
         limit: after + DEFAULT_LIMIT,
@@ -104,13 +104,13 @@ function drawStages(random: RandomStream, count: number, rollsBack: boolean): St
 }
 
 /** Each stage has a round of writes during which its node goes down, and one after the node has returned. */
-function drawCourse(
+function drawSchedule(
   random: RandomStream,
-  survey: DesignSurvey,
-  oldStorage: StorageSurvey,
+  profile: DesignProfile,
+  oldStorage: StorageProfile,
   stages: readonly Stage[],
-): UpgradeCourse {
-  const { period, patience, pause } = paceOfRounds(survey);
+): UpgradeSchedule {
+  const { period, patience, pause } = paceOfRounds(profile);
   const rounds: WriteRound[] = [];
   let at = 0;
   const addRound = (writes: number, rest: Duration): void => {
@@ -118,8 +118,8 @@ function drawCourse(
     rounds.push({ at, writes, readsAt });
     at = readsAt + READS_PER_ROUND * period;
   };
-  // If the survey saw no cleanup, the old build may still have one a little later.
-  const { writes: surveyed, writesUntilCleanup = surveyed } = oldStorage;
+  // If the profile saw no cleanup, the old build may still have one a little later.
+  const { writes: profiled, writesUntilCleanup = profiled } = oldStorage;
   // Long runs are costly, and a log that no snapshot has replaced yet is a case of its own.
   const reachesCleanup = random.chance(2, 3);
   const enough = random.between(writesUntilCleanup + 1, 2 * writesUntilCleanup + MAX_WRITES_PER_ROUND);
@@ -128,7 +128,7 @@ function drawCourse(
   const timed = stages.map((stage) => {
     if (stage.kind === "rollback" && filling === undefined) {
       // The first file that a build replaces may be a small one, such as a manifest, so the writes go on beyond it.
-      const { writesUntilCleanup: needed = 0 } = survey.storage;
+      const { writesUntilCleanup: needed = 0 } = profile.storage;
       filling = { at, writes: random.between(needed + 1, 2 * needed + MAX_WRITES_PER_ROUND) };
       // A cleanup in the background needs time to finish. The round after it leaves records in the new build's log.
       at += (filling.writes + RESERVE.writes) * period + pause;
@@ -145,13 +145,13 @@ function drawCourse(
 }
 
 /**
- * Returns the client that writes until the new build has cleaned up. It writes as the survey did, because the other
+ * Returns the client that writes until the new build has cleaned up. It writes as the profile did, because the other
  * clients may have tiny values or mostly delete. It has its own keys, so it hides no loss of what the old build wrote.
  */
 function planFilling(
-  design: SurveyedDesign,
-  { storage }: DesignSurvey,
-  { filling, period, patience }: UpgradeCourse,
+  design: ProfiledDesign,
+  { storage }: DesignProfile,
+  { filling, period, patience }: UpgradeSchedule,
 ): ClientPlan[] {
   if (filling === undefined) return [];
   const [workload = "register"] = supportedWorkloads(design);
@@ -160,8 +160,8 @@ function planFilling(
     const timing = { at: filling.at + place * period, wait: 0 };
     // Each of the two sources counts its values from 1, and a key must not get the same value twice.
     return place < filling.writes
-      ? { ...timing, operation: usual.change(`fill${place % SURVEYED_KEYS}`) }
-      : { ...timing, untilCleanup: true, operation: large.change(`reserve${place % SURVEYED_KEYS}`) };
+      ? { ...timing, operation: usual.change(`fill${place % PROFILED_KEYS}`) }
+      : { ...timing, untilCleanup: true, operation: large.change(`reserve${place % PROFILED_KEYS}`) };
   });
   return [{ name: "filler", workload, patience, keepAlive: true, steps }];
 }
@@ -169,17 +169,17 @@ function planFilling(
 /** Returns the steps of the rollout. In half of the plans, crashes interrupt some starts of the other build. */
 function drawSteps(
   random: RandomStream,
-  design: SurveyedDesign,
-  { storage }: DesignSurvey,
-  { stages, pause }: UpgradeCourse,
+  design: ProfiledDesign,
+  { storage }: DesignProfile,
+  { stages, pause }: UpgradeSchedule,
 ): PlannedFault[] {
   const crashes = random.chance(1, 2) ? listCrashes(design) : [];
   return stages.flatMap(({ kind, nodes, at }) =>
     nodes.flatMap((on) => {
       // A node that returns before the others notice has to catch up with less than one that was replaced as leader.
       const lasts = random.pick([storage.downtime, Math.max(storage.downtime, Math.floor(pause / 2))]);
-      if (kind === "restart") return [{ ...strike(at, lasts, on, { kind: "kill" }), inRollout: true }];
-      const step = strike(at, lasts, on, { kind });
+      if (kind === "restart") return [{ ...inject(at, lasts, on, { kind: "kill" }), inRollout: true }];
+      const step = inject(at, lasts, on, { kind });
       // A role moves on when its node goes down, so only a step for a certain node can name the victim of a crash.
       if (crashes.length === 0 || on.role !== "node" || !random.chance(2, 3)) return [step];
       const started: Step = { event: kind === "upgrade" ? "new-build-started" : "old-build-started" };
@@ -187,7 +187,7 @@ function drawSteps(
       const trigger = random.chance(1, 4)
         ? { step: started, nth: 1, delay: random.below(storage.restartTime + 1) }
         : { step: converts, nth: random.pick([1, 1, 2, 3]) };
-      return [step, { ...strike(at, storage.downtime, on, random.pick(crashes)), afterPrevious: true, trigger }];
+      return [step, { ...inject(at, storage.downtime, on, random.pick(crashes)), afterPrevious: true, trigger }];
     }),
   );
 }
@@ -195,9 +195,9 @@ function drawSteps(
 /** Returns the faults for the mixed cluster, and a last crash, after which the nodes have only their converted files. */
 function drawOtherFaults(
   random: RandomStream,
-  design: SurveyedDesign,
-  { storage }: DesignSurvey,
-  { stages, pause, lastCrash }: UpgradeCourse,
+  design: ProfiledDesign,
+  { storage }: DesignProfile,
+  { stages, pause, lastCrash }: UpgradeSchedule,
 ): PlannedFault[] {
   // Earlier faults would test only the old build.
   const from = stages[0]?.at ?? 0;
@@ -207,10 +207,10 @@ function drawOtherFaults(
   const faults = drawn.map((fault) => ({ ...fault, at: from + fault.at }));
   const crashes = listCrashes(design).filter(({ kind }) => design.faultModel.within.get(kind) === "any");
   if (crashes.length === 0 || !random.chance(1, 2)) return faults;
-  return [...faults, strike(lastCrash, storage.downtime, ALL_NODES, random.pick(crashes))];
+  return [...faults, inject(lastCrash, storage.downtime, ALL_NODES, random.pick(crashes))];
 }
 
-function listCrashes({ faultModel }: SurveyedDesign): Fault[] {
+function listCrashes({ faultModel }: ProfiledDesign): Fault[] {
   const crashes: Fault[] = [{ kind: "kill" }, { kind: "power-loss" }];
   return crashes.filter(({ kind }) => faultModel.within.has(kind));
 }

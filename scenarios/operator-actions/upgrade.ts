@@ -16,11 +16,11 @@ interface UpgradeOptions {
   readonly name: string;
   readonly summary: string;
   /** Whether the primary or leader fails for some seconds during the upgrade. */
-  readonly struck: boolean;
+  readonly injected: boolean;
 }
 
 /** An operator changes the design of a cluster under load. */
-export function upgradeOf({ name, summary, path, struck }: UpgradeOptions): Scenario {
+export function upgradeOf({ name, summary, path, injected }: UpgradeOptions): Scenario {
   return defineScenario({
     name,
     summary,
@@ -49,7 +49,7 @@ export function upgradeOf({ name, summary, path, struck }: UpgradeOptions): Scen
       };
       return {
         // Where the upgrade sends the data to other groups, it does so in several parts.
-        cluster: { replicas: 2, engine: {}, ...(struck ? { settings: { partBytes: 1_000 } } : {}) },
+        cluster: { replicas: 2, engine: {}, ...(injected ? { settings: { partBytes: 1_000 } } : {}) },
         ...machines(limits.pick(["nvme", "ssd"]), limits.pick(["rack", "region"])),
         clients: [
           ...registerClients(random("writers"), {
@@ -74,9 +74,9 @@ export function upgradeOf({ name, summary, path, struck }: UpgradeOptions): Scen
             readFrom: { role: "replica", fresh: "session" },
           }),
         ],
-        faults: struck ? [upgrade, loss] : [upgrade],
+        faults: injected ? [upgrade, loss] : [upgrade],
         // The operator who started the upgrade also completes it.
-        ...(struck ? { onCall: { reaction: SECOND } } : {}),
+        ...(injected ? { onCall: { reaction: SECOND } } : {}),
         healing: { after: 60 * SECOND, core: 0, rest: true },
       };
     },

@@ -14,12 +14,12 @@ import {
   RESET,
   SYNCED,
 } from "../schedules/schedule.ts";
-import { OUTAGE, type ProcedureCourse } from "./course.ts";
+import { OUTAGE, type ProcedurePlan } from "./procedure-plan.ts";
 import type { Party, ProcedureStep } from "./procedure.ts";
 
 /** The step at which one run breaks its procedure. */
 export interface Break {
-  readonly course: ProcedureCourse;
+  readonly builder: ProcedurePlan;
   readonly random: RandomStream;
   readonly step: ProcedureStep;
   /** Chooses one of the times that the step is taken, counted from 1. */
@@ -81,7 +81,7 @@ export const WAYS = {
   "sender-dies": {
     needs: CRASH_KINDS,
     fits: isTakenByNode,
-    plan: (at) => crash(at, awaitStep(at), at.course.failovers(OUTAGE)),
+    plan: (at) => crash(at, awaitStep(at), at.builder.failovers(OUTAGE)),
   },
   held: { needs: ["clog"], fits: ({ to }) => to !== undefined, plan: (at) => holdMessages(at, drawLength(at, 2)) },
   blackout: { needs: CRASH_KINDS, fits: always, plan: blackOut },
@@ -90,12 +90,12 @@ export const WAYS = {
 export type WayName = keyof typeof WAYS;
 
 /** Delays all messages of the step's kind, from just before the chosen one. */
-export function holdMessages({ course, step, due, nth }: Break, lasts: Duration): Duration {
+export function holdMessages({ builder, step, due, nth }: Break, lasts: Duration): Duration {
   const node = [step.by, step.to].find((party) => typeof party === "number") ?? 0;
   const on: FaultSubject =
-    course.design.faultModel.within.get("clog") === "any" ? ALL_NODES : { role: "node", choice: node };
-  const from = nth === 1 ? Math.min(due, course.begins) - 1 : due - 1;
-  course.inject(from, due - from + lasts, on, { kind: "held-messages", message: nameOfMessage(step) });
+    builder.design.faultModel.within.get("clog") === "any" ? ALL_NODES : { role: "node", choice: node };
+  const from = nth === 1 ? Math.min(due, builder.begins) - 1 : due - 1;
+  builder.inject(from, due - from + lasts, on, { kind: "held-messages", message: nameOfMessage(step) });
   return lasts;
 }
 
@@ -126,28 +126,28 @@ function awaitSync({ step, random }: Break): Trigger {
   return { step: SYNCED, nth: random.pick([1, 1, 2, 3, 4, 6]), after: step.step, by: ALL_NODES, there: true };
 }
 
-function inject({ course, until }: Break, trigger: Trigger, fault: Fault, lasts: Duration, on = PRIMARY): Duration {
-  course.inject(course.begins - 1, lasts, on, fault, { trigger, until: until + lasts });
+function inject({ builder, until }: Break, trigger: Trigger, fault: Fault, lasts: Duration, on = PRIMARY): Duration {
+  builder.inject(builder.begins - 1, lasts, on, fault, { trigger, until: until + lasts });
   return lasts;
 }
 
 function crash(at: Break, trigger: Trigger, lasts: Duration): Duration {
-  return inject(at, trigger, at.course.pickFault(at.random, CRASHES), lasts, ALL_NODES);
+  return inject(at, trigger, at.builder.pickFault(at.random, CRASHES), lasts, ALL_NODES);
 }
 
 /** Sometimes the node is cut off too, so that clients see what it has half done before the others can repair that. */
 function restart(at: Break, trigger: Trigger): Duration {
-  const lasts = crash(at, trigger, at.course.moment);
-  return at.random.chance(1, 4) ? inject(at, trigger, FROM_NODES, at.course.failovers(OUTAGE), ALL_NODES) : lasts;
+  const lasts = crash(at, trigger, at.builder.moment);
+  return at.random.chance(1, 4) ? inject(at, trigger, FROM_NODES, at.builder.failovers(OUTAGE), ALL_NODES) : lasts;
 }
 
 function blackOut(at: Break): Duration {
   const trigger = at.random.chance(1, 2) ? awaitStep(at) : awaitSync(at);
-  return crash(at, { ...trigger, there: false }, at.course.moment);
+  return crash(at, { ...trigger, there: false }, at.builder.moment);
 }
 
 function stayAway(at: Break, trigger: Trigger): Duration {
-  const fault = at.course.pickFault(at.random, [KILL, POWER_LOSS, FROM_NODES, FROM_NODES]);
+  const fault = at.builder.pickFault(at.random, [KILL, POWER_LOSS, FROM_NODES, FROM_NODES]);
   return inject(at, trigger, fault, drawLength(at), trigger.there === true ? ALL_NODES : PRIMARY);
 }
 
@@ -161,14 +161,14 @@ function cutOffSender(at: Break): Duration {
 
 /** If the step is a reply, its request has taken effect, but the sender never hears of that. */
 function loseMessages(at: Break): Duration {
-  const { course, step, nth, due } = at;
-  const [from, lasts] = [nth === 1 ? course.begins - 1 : due - 1, course.failovers(OUTAGE + 0.5)];
-  course.inject(from, due - from + lasts, ALL_NODES, disturbMessages({ lost: 100 }, nameOfMessage(step)));
+  const { builder, step, nth, due } = at;
+  const [from, lasts] = [nth === 1 ? builder.begins - 1 : due - 1, builder.failovers(OUTAGE + 0.5)];
+  builder.inject(from, due - from + lasts, ALL_NODES, disturbMessages({ lost: 100 }, nameOfMessage(step)));
   return lasts;
 }
 
 /** Most breaks outlast a failover. An operator's action may be retried for much longer, and some must see it given up. */
-function drawLength({ course, random }: Break, longOneIn = 8): Duration {
-  const isLong = course.situation.occasion.kind === "action" && random.chance(1, longOneIn);
-  return Math.max(course.failovers(OUTAGE + 0.5), isLong ? BEYOND_TIMEOUTS : 0);
+function drawLength({ builder, random }: Break, longOneIn = 8): Duration {
+  const isLong = builder.situation.occasion.kind === "action" && random.chance(1, longOneIn);
+  return Math.max(builder.failovers(OUTAGE + 0.5), isLong ? BEYOND_TIMEOUTS : 0);
 }

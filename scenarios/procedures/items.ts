@@ -3,7 +3,7 @@
 import { MOMENT_KINDS, stepsOfMoment } from "../../runs/faults/moment.ts";
 import { total } from "../../runs/results/tested.ts";
 import { toleratesKind } from "../../topologies/definition/fault-model.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import { WAYS, type WayName } from "./breaks.ts";
 import { listStates, nameProcedure, nameStep } from "./procedure.ts";
 import type { ClusterState, Procedure, ProcedureStep } from "./procedure.ts";
@@ -23,12 +23,12 @@ const WEIGHT_OF_OTHER_EVENT = 0.1;
 /** Faults at random times meet the everyday messages too. */
 const WEIGHT_OF_EVERYDAY = 0.3;
 
-/** The first items, and the places of all others, stay the same when the survey of the troubled states is added. */
-export function listProcedureItems(design: SurveyedDesign, survey: DesignSurvey): ProcedureItem[] {
-  const { healthy = [], troubled = [] } = survey.procedures ?? {};
+/** The first items, and the places of all others, stay the same when the profile of the troubled states is added. */
+export function listProcedureItems(design: ProfiledDesign, profile: DesignProfile): ProcedureItem[] {
+  const { healthy = [], troubled = [] } = profile.procedures ?? {};
   return [
-    ...combine(design, survey, healthy, ({ occasion }) => listStates(occasion, survey)),
-    ...combine(design, survey, troubled, ({ state }) => [state]),
+    ...combine(design, profile, healthy, ({ occasion }) => listStates(occasion, profile)),
+    ...combine(design, profile, troubled, ({ state }) => [state]),
   ];
 }
 
@@ -40,8 +40,8 @@ export function nameItem({ procedure, step, state, way, sequel }: ProcedureItem)
 
 /** Each step gets its items at its own rate, so any prefix of the list has every step in proportion to its weight. */
 function combine(
-  design: SurveyedDesign,
-  survey: DesignSurvey,
+  design: ProfiledDesign,
+  profile: DesignProfile,
   procedures: readonly Procedure[],
   statesOf: (procedure: Procedure) => readonly ClusterState[],
 ): ProcedureItem[] {
@@ -52,7 +52,7 @@ function combine(
   const items = steps.flatMap(({ procedure, step, weight }, place) => {
     const ways = tolerated.filter((way) => WAYS[way].fits(step));
     const sequels = (Object.keys(SEQUELS) as SequelName[]).filter((name) =>
-      SEQUELS[name].fits(procedure.occasion, survey),
+      SEQUELS[name].fits(procedure.occasion, profile),
     );
     // Successive multiples of the golden ratio spread the first items of the steps evenly over their periods.
     const phase = (place * 0.618_034) % 1;

@@ -1,8 +1,8 @@
-/** What a survey learns about the procedures of a design, such as a snapshot or the move of a shard. It is plain data. */
+/** What a profile learns about the procedures of a design, such as a snapshot or the move of a shard. It is plain data. */
 
 import type { Step } from "../../runs/faults/trigger.ts";
 import type { Duration } from "../kit.ts";
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 
 /** The state of a cluster when a procedure begins. Its subject is the node that it is about. */
 const STATES = ["healthy", "subject-lags", "after-failover", "bare-quorum", "subject-away"] as const;
@@ -44,21 +44,21 @@ export interface ProcedureStep {
 /** A procedure, as it went in one situation. */
 export interface Procedure extends Situation {
   readonly lasts: Duration;
-  /** The steps that a calm cluster does not take, in their order. */
+  /** The steps that a fault-free cluster does not take, in their order. */
   readonly steps: readonly ProcedureStep[];
 }
 
-export interface ProcedureSurvey {
-  /** The messages of a calm cluster and its clients. Their times count from when the cluster is ready. */
+export interface ProcedureProfile {
+  /** The messages of a fault-free cluster and its clients. Their times count from when the cluster is ready. */
   readonly calm: Procedure;
   /** The procedures of a healthy cluster. */
   readonly healthy: readonly Procedure[];
-  /** The same in the other states, each with the steps that it lacks in a healthy cluster. A later part of the survey adds them. */
+  /** The same in the other states, each with the steps that it lacks in a healthy cluster. A later part of the profile adds them. */
   readonly troubled?: readonly Procedure[];
 }
 
 /** Lists the states in which a procedure can begin. */
-export function listStates({ kind }: Occasion, { movesPrimary, nodes }: DesignSurvey): ClusterState[] {
+export function listStates({ kind }: Occasion, { movesPrimary, nodes }: DesignProfile): ClusterState[] {
   // These occasions need all other nodes, and take their subject away by themselves.
   const isReturn = kind === "catch-up" || kind === "rejoin";
   const isPossible: Readonly<Record<ClusterState, boolean>> = {

@@ -2,17 +2,17 @@
 
 import { progressBound } from "../../runs/recovery-time.ts";
 import { defineScenario, holdEverywhere, SECOND, type Scenario } from "../kit.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import { holdMessages } from "./breaks.ts";
-import { ProcedureCourse } from "./course.ts";
-import { nameStep, type Procedure, type ProcedureStep, type ProcedureSurvey } from "./procedure.ts";
+import { ProcedurePlan } from "./procedure-plan.ts";
+import { nameStep, type Procedure, type ProcedureStep, type ProcedureProfile } from "./procedure.ts";
 
 /** The name of the scenario, and of the suite that runs it on every careful mode. */
 export const SWEEP = "sweep";
 
 /** Its seeds count through the pairs of a procedure and a kind of message. Later passes may begin at a later message. */
-export function sweepOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
-  const { calm, healthy } = survey.procedures as ProcedureSurvey;
+export function sweepOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
+  const { calm, healthy } = profile.procedures as ProcedureProfile;
   const pairs = listPairs(calm, healthy);
   return defineScenario({
     name: SWEEP,
@@ -25,21 +25,21 @@ export function sweepOf(design: SurveyedDesign, survey: DesignSurvey): Scenario 
     plan(streams, seed = 1) {
       const random = streams("course");
       const [procedure, step] = pairs.at((seed - 1) % pairs.length) ?? [calm];
-      const course = new ProcedureCourse(design, survey, procedure, random, "all");
+      const builder = new ProcedurePlan(design, profile, procedure, random, "all");
       // A design that sends no messages gets a run without a hold, which is undecided.
-      if (step === undefined) return course.finish(0, true);
+      if (step === undefined) return builder.finish(0, true);
       const nth = seed <= pairs.length ? 1 : random.between(1, step.times.length);
-      const due = (procedure === calm ? 0 : course.begins) + (step.times[nth - 1] ?? 0);
+      const due = (procedure === calm ? 0 : builder.begins) + (step.times[nth - 1] ?? 0);
       // A design that recovers within its promised time cannot depend on a longer timeout.
       const lasts = progressBound(design) + 5 * SECOND;
-      holdMessages({ course, random, step, nth, due, until: due }, lasts);
+      holdMessages({ builder, random, step, nth, due, until: due }, lasts);
       // An operator who gets no answer may well try again, and the first request then arrives after the second.
-      course.now = due + Math.floor(lasts / 2);
-      if (procedure.occasion.kind === "action" && random.chance(1, 2)) course.begin(procedure.occasion);
-      course.users.changeData(course.now);
-      course.users.probe(due, due + lasts);
-      course.users.probe(due + lasts, (course.now = due + lasts + course.pace));
-      return course.finish(0, true);
+      builder.now = due + Math.floor(lasts / 2);
+      if (procedure.occasion.kind === "action" && random.chance(1, 2)) builder.begin(procedure.occasion);
+      builder.users.changeData(builder.now);
+      builder.users.probe(due, due + lasts);
+      builder.users.probe(due + lasts, (builder.now = due + lasts + builder.pace));
+      return builder.finish(0, true);
     },
   });
 }

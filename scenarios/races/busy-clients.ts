@@ -1,13 +1,13 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { SMALL_ENGINE, PROFILED } from "../profile/profile-plan.ts";
 import { ALL_NODES, defineScenario, machines, SECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, RandomStream, Scenario } from "../kit.ts";
-import { strike } from "../schedules/schedule.ts";
+import { inject } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
-/** A merge of tables usually follows several flushes, and the survey has seen only the first of those. */
+/** A merge of tables usually follows several flushes, and the profile has seen only the first of those. */
 const CLEANUPS = 12;
 const MIN_WRITES = 150;
 const MAX_WRITES = 700;
@@ -23,7 +23,7 @@ const BURST_PERIOD = SECOND;
  * A read races with a flush or a compaction only if both are under way at once. Most runs have no fault, because a
  * fault would excuse a read that fails, which is how a table that was removed too early shows.
  */
-export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+export function busyClientsOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   return defineScenario({
     name: "busy-clients",
     summary: "many clients read and write at the same time, while the store flushes and compacts",
@@ -36,10 +36,10 @@ export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
       const isSlow = design.faultModel.within.has("disk-slow") && limits.chance(1, 8);
       return {
         ...machines("nvme"),
-        cluster: { replicas: 2, engine: SMALL_ENGINE, settings: SURVEYED.settings },
-        clients: drawClients(random("clients"), design, survey),
-        faults: isSlow ? [strike(0, after, ALL_NODES, { kind: "disk-slow", factor: 10 })] : [],
-        onCall: SURVEYED.onCall,
+        cluster: { replicas: 2, engine: SMALL_ENGINE, settings: PROFILED.settings },
+        clients: drawClients(random("clients"), design, profile),
+        faults: isSlow ? [inject(0, after, ALL_NODES, { kind: "disk-slow", factor: 10 })] : [],
+        onCall: PROFILED.onCall,
         healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
@@ -47,7 +47,7 @@ export function busyClientsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
   });
 }
 
-function drawClients(random: RandomStream, design: SurveyedDesign, { nodes, storage }: DesignSurvey): ClientPlan[] {
+function drawClients(random: RandomStream, design: ProfiledDesign, { nodes, storage }: DesignProfile): ClientPlan[] {
   const [workload = "register"] = supportedWorkloads(design);
   const { writesUntilCleanup = 0, valueBytes } = storage;
   const wanted = Math.min(MAX_WRITES, Math.max(MIN_WRITES, CLEANUPS * writesUntilCleanup));

@@ -1,13 +1,13 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { networkProfiles } from "../../sim/network/profile.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { SURVEYED } from "../survey/survey-plan.ts";
-import { paceOfFailover } from "../survey/pace.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { PROFILED } from "../profile/profile-plan.ts";
+import { paceOfFailover } from "../profile/pace.ts";
 import { defineScenario, hold, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, RandomStream, ReadTarget, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../definition/plan-builder.ts";
-import { anyOf, PRIMARY, strike } from "../schedules/schedule.ts";
+import { anyOf, PRIMARY, inject } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /** On this network, a read spends most of its time between nodes, so a pause finds its messages under way. */
@@ -29,9 +29,9 @@ type PauseRound = Readonly<Record<"at" | "pausesAt" | "wakesAt", Duration>>;
  * A node that wakes from a pause finds old confirmations and new requests side by side. It must not answer the new
  * requests on the strength of a lease, a quorum or a cached value from before the pause.
  */
-export function pausedReadsOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+export function pausedReadsOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   const [workload = "register"] = supportedWorkloads(design);
-  const pace = paceOfFailover(survey);
+  const pace = paceOfFailover(profile);
   return defineScenario({
     name: "paused-reads",
     summary: "a node pauses during reads, misses newer writes, and is asked again before it wakes",
@@ -44,13 +44,13 @@ export function pausedReadsOf(design: SurveyedDesign, survey: DesignSurvey): Sce
       const after = Math.max(...rounds.map(({ wakesAt }) => wakesAt)) + 2 * pace;
       return {
         ...machines("nvme", NETWORK),
-        cluster: { replicas: 2, engine: {}, settings: SURVEYED.settings },
+        cluster: { replicas: 2, engine: {}, settings: PROFILED.settings },
         clients: drawClients(random("clients"), workload, rounds, pace),
         faults: rounds.map(({ pausesAt, wakesAt }) => {
-          const on = survey.movesPrimary && draws.chance(5, 6) ? PRIMARY : anyOf(draws, "node");
-          return strike(pausesAt, wakesAt - pausesAt, on, { kind: "pause" });
+          const on = profile.movesPrimary && draws.chance(5, 6) ? PRIMARY : anyOf(draws, "node");
+          return inject(pausesAt, wakesAt - pausesAt, on, { kind: "pause" });
         }),
-        onCall: SURVEYED.onCall,
+        onCall: PROFILED.onCall,
         healing: { after, core: draws.choice() },
         limit: after + DEFAULT_LIMIT,
       };

@@ -1,12 +1,12 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { SMALL_ENGINE, SURVEYED } from "../survey/survey-plan.ts";
-import { paceOfFailover } from "../survey/pace.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { SMALL_ENGINE, PROFILED } from "../profile/profile-plan.ts";
+import { paceOfFailover } from "../profile/pace.ts";
 import { ALL_NODES, defineScenario, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
 import { drawPercent } from "../definition/plan-builder.ts";
-import { ALL, PRIMARY, strike } from "../schedules/schedule.ts";
+import { ALL, PRIMARY, inject } from "../schedules/schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 const ALL_REPLICAS: FaultSubject = { role: "replica", choice: 0, count: ALL };
@@ -26,9 +26,9 @@ type StallRound = Readonly<Record<"at" | "stallsAt" | "failsAt" | "end", Duratio
  * five. Every other power loss therefore takes all unsynced data. The built-in designs, which leave `failover` undefined,
  * get thousands of runs, and only random power losses.
  */
-export function stalledDiskOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
+export function stalledDiskOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   const [workload = "register"] = supportedWorkloads(design);
-  const period = Math.max(MILLISECOND, 3 * survey.storage.writeTime);
+  const period = Math.max(MILLISECOND, 3 * profile.storage.writeTime);
   return defineScenario({
     name: "stalled-disk",
     summary: "disks stall while clients write and read, and the power fails before the stall ends",
@@ -38,19 +38,19 @@ export function stalledDiskOf(design: SurveyedDesign, survey: DesignSurvey): Sce
     plan(random) {
       const limits = random("limits");
       const draws = random("faults");
-      const rounds = drawRounds(random("course"), survey, period);
+      const rounds = drawRounds(random("course"), profile, period);
       const faults = rounds.flatMap((round, place) =>
-        drawRoundFaults(draws, survey, round, design.failover !== undefined && place % 2 === 0),
+        drawRoundFaults(draws, profile, round, design.failover !== undefined && place % 2 === 0),
       );
       // If only the faults that the design does not tolerate remain, `isBeyondModel` sees that the scenario is of no use.
       const beyondModel = faults.filter(({ fault }) => !design.faultModel.within.has(fault.kind));
       const after = 2 * Math.max(...rounds.map(({ end }) => end));
       return {
         ...machines("nvme"),
-        cluster: { replicas: 2, engine: SMALL_ENGINE, settings: SURVEYED.settings },
+        cluster: { replicas: 2, engine: SMALL_ENGINE, settings: PROFILED.settings },
         clients: drawClients(random("clients"), workload, rounds, period),
         faults: beyondModel.length > 0 ? beyondModel : faults,
-        onCall: SURVEYED.onCall,
+        onCall: PROFILED.onCall,
         healing: { after, core: limits.choice() },
         limit: after + DEFAULT_LIMIT,
       };
@@ -58,12 +58,12 @@ export function stalledDiskOf(design: SurveyedDesign, survey: DesignSurvey): Sce
   });
 }
 
-function drawRounds(random: RandomStream, survey: DesignSurvey, period: Duration): StallRound[] {
-  const pace = paceOfFailover(survey);
-  const recovery = 2 * Math.max(survey.storage.restartTime, pace);
+function drawRounds(random: RandomStream, profile: DesignProfile, period: Duration): StallRound[] {
+  const pace = paceOfFailover(profile);
+  const recovery = 2 * Math.max(profile.storage.restartTime, pace);
   const rounds: StallRound[] = [];
   let at = 0;
-  for (let left = random.between(2, survey.nodes === 1 ? 4 : 2); left > 0; left--) {
+  for (let left = random.between(2, profile.nodes === 1 ? 4 : 2); left > 0; left--) {
     const stallsAt = at + WARM_UP + drawPercent(random, period, 200, 400);
     // A long stall also outlasts the timeouts after which a store may stop waiting for its disk.
     const failsAt = stallsAt + 10 * period + (random.chance(1, 4) ? drawPercent(random, pace, 100, 400) : 0);
@@ -76,15 +76,15 @@ function drawRounds(random: RandomStream, survey: DesignSurvey, period: Duration
 
 function drawRoundFaults(
   random: RandomStream,
-  { nodes }: DesignSurvey,
+  { nodes }: DesignProfile,
   round: StallRound,
   keepsNothing: boolean,
 ): PlannedFault[] {
   const { stallsAt, failsAt } = round;
   const stalled = nodes === 1 ? ALL_NODES : random.pick([ALL_NODES, ALL_NODES, PRIMARY, ALL_REPLICAS]);
   return [
-    strike(stallsAt, failsAt - stallsAt + MILLISECOND, stalled, { kind: "disk-stall" }),
-    strike(failsAt, OUTAGE, ALL_NODES, { kind: "power-loss", ...(keepsNothing && { keepsNothing }) }),
+    inject(stallsAt, failsAt - stallsAt + MILLISECOND, stalled, { kind: "disk-stall" }),
+    inject(failsAt, OUTAGE, ALL_NODES, { kind: "power-loss", ...(keepsNothing && { keepsNothing }) }),
   ];
 }
 

@@ -6,7 +6,7 @@
 import { MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { drawPercent, type PlanBuilder } from "../definition/plan-builder.ts";
-import type { Course, Round } from "./course.ts";
+import type { Schedule, Round } from "./schedule.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 
 /**
@@ -29,11 +29,11 @@ export function addFailoverClients(
   plan: PlanBuilder,
   random: RandomStream,
   workload: WorkloadKind,
-  course: Course,
+  schedule: Schedule,
 ): void {
   const operations = drawOperations(random, workload);
-  const late = course.rounds.flatMap((round, place) =>
-    clientsOfOldPrimary(random, operations, round, course.pace).map((client, index) => ({
+  const late = schedule.rounds.flatMap((round, place) =>
+    clientsOfOldPrimary(random, operations, round, schedule.pace).map((client, index) => ({
       ...client,
       name: `${client.name}${place + 1}-${index + 1}`,
       ...(client.machine !== undefined && { machine: `${client.machine}-${place + 1}` }),
@@ -41,7 +41,7 @@ export function addFailoverClients(
   );
   // Clients that know which nodes are down or have restarted reach a new primary in its first moments.
   const informed = random.chance(1, 2) && { keepAlive: true, healthChecks: true };
-  for (const { steps, ...client } of [...steadyClients(random, operations, course), ...late])
+  for (const { steps, ...client } of [...steadyClients(random, operations, schedule), ...late])
     plan.addSteps({ ...client, ...informed, workload }, ...steps);
 }
 
@@ -63,8 +63,8 @@ function drawOperations(random: RandomStream, workload: WorkloadKind): Operation
 }
 
 /** Creates clients with a short timeout, which therefore find each new primary. */
-function steadyClients(random: RandomStream, { insert, overwrite, read }: Operations, course: Course): Client[] {
-  const { pace, rounds, end } = course;
+function steadyClients(random: RandomStream, { insert, overwrite, read }: Operations, schedule: Schedule): Client[] {
+  const { pace, rounds, end } = schedule;
   const times = (perPace: number): Duration[] =>
     Array.from(
       { length: Math.floor((end * perPace) / pace) },

@@ -2,11 +2,11 @@
 
 import type { Step, Trigger } from "../../runs/faults/trigger.ts";
 import type { PlanBuilder, Timing } from "../definition/plan-builder.ts";
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 import { ALL_NODES, COMMON_FAULTS, DISK_FAULTS, drawFaultOf, MILLISECOND } from "../kit.ts";
 import type { DrawnKind, Duration, Fault, FaultSubject, RandomStream } from "../kit.ts";
 import { anyOf, BETWEEN, CRASHES, FROM_NODES } from "../schedules/schedule.ts";
-import type { Course, Round } from "./course.ts";
+import type { Schedule, Round } from "./schedule.ts";
 
 const POWER_LOSS: Fault = { kind: "power-loss" };
 const OUTAGES: readonly Fault[] = [
@@ -28,26 +28,26 @@ const FURTHER = [
 
 export class FailoverFaults {
   private readonly random: RandomStream;
-  private readonly survey: DesignSurvey;
+  private readonly profile: DesignProfile;
   private readonly plan: PlanBuilder;
-  private readonly course: Course;
+  private readonly schedule: Schedule;
   /**
    * Whether faults wait for a protocol step, as in half of the runs. Such faults hit narrow windows, whereas faults at
    * random times hit states that no step marks.
    */
   private readonly isAimed: boolean;
 
-  constructor(plan: PlanBuilder, random: RandomStream, survey: DesignSurvey, course: Course) {
+  constructor(plan: PlanBuilder, random: RandomStream, profile: DesignProfile, schedule: Schedule) {
     this.random = random;
-    this.survey = survey;
+    this.profile = profile;
     this.plan = plan;
-    this.course = course;
+    this.schedule = schedule;
     this.isAimed = random.chance(1, 2);
   }
 
   draw(): void {
     const { random } = this;
-    const { rounds, end } = this.course;
+    const { rounds, end } = this.schedule;
     // Faults can mask each other, so some runs have only a few.
     const most = random.pick([1, 3, 4]);
     for (const round of rounds) {
@@ -67,7 +67,7 @@ export class FailoverFaults {
   /** Makes the logs differ, and then lets the primary fail. */
   private failOver({ at, back }: Round): void {
     const { random } = this;
-    const [primary, count] = [this.primary(), this.course.replicas / 2];
+    const [primary, count] = [this.primary(), this.schedule.replicas / 2];
     const lagging: FaultSubject = {
       role: primary.role === "node" ? "node" : "replica",
       choice: primary.choice + 1,
@@ -84,7 +84,7 @@ export class FailoverFaults {
       const side = count > 1 && random.chance(1, 2) ? { ...primary, and: anyOf(random, "replica") } : primary;
       this.plan.inject(at - 15 * MILLISECOND, 40 * MILLISECOND, side, FROM_NODES);
     }
-    const when = random.chance(1, 4) ? this.aim(this.survey.usual) : { duringWrite: random.chance(1, 2) };
+    const when = random.chance(1, 4) ? this.aim(this.profile.usual) : { duringWrite: random.chance(1, 2) };
     const from = when.trigger === undefined ? at : at - 30 * MILLISECOND;
     if (random.chance(1, 5)) {
       // The primary restarts at once. If the replicas that kept up are away, the next majority depends on its disk
@@ -101,7 +101,7 @@ export class FailoverFaults {
 
   private addFurtherFault({ at, back }: Round): void {
     const { random } = this;
-    const { usual, rare } = this.survey;
+    const { usual, rare } = this.profile;
     switch (random.pick(FURTHER)) {
       case "interrupt":
         return this.interrupt(at, rare);
@@ -156,7 +156,7 @@ export class FailoverFaults {
     }
   }
 
-  /** Strikes during a failover: the node that takes one of some steps, the primary, both, or all nodes. */
+  /** Hits during a failover: the node that takes one of some steps, the primary, both, or all nodes. */
   private interrupt(at: Duration, steps: readonly Step[], unaimedDelay = this.percent(80, 220)): void {
     const { random } = this;
     const when = this.aim(steps);
@@ -201,11 +201,11 @@ export class FailoverFaults {
   }
 
   /**
-   * Selects the primary. If the survey never saw the primary change, it selects any node, because the critical node may
+   * Selects the primary. If the profile never saw the primary change, it selects any node, because the critical node may
    * be the tail of a chain or a leader that reports no role.
    */
   private primary(): FaultSubject {
-    return anyOf(this.random, this.survey.movesPrimary ? "primary" : "node");
+    return anyOf(this.random, this.profile.movesPrimary ? "primary" : "node");
   }
 
   private someNodes(): FaultSubject {

@@ -1,21 +1,21 @@
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import { PlanBuilder, surveyedCluster } from "../definition/plan-builder.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
-import { paceOfFailover } from "../survey/pace.ts";
+import { PlanBuilder, profiledCluster } from "../definition/plan-builder.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { paceOfFailover } from "../profile/pace.ts";
 import { defineScenario, drawCluster, hold, MILLISECOND, SECOND, type Scenario, holdEverywhere } from "../kit.ts";
 import { addFailoverClients } from "./clients.ts";
 import { FailoverFaults } from "./faults.ts";
-import { drawCourse } from "./course.ts";
+import { drawSchedule } from "./schedule.ts";
 
 const SHORT_LOGS = { keptBytes: 512, mostKeptBytes: 2048, segmentBytes: 256 };
 
 /**
  * Most flaws of replication need two or three failovers in a row, each before the cluster has recovered from the last.
- * Faults at fixed times do that only for designs with certain timeouts, so this scenario takes its pace from a survey
+ * Faults at fixed times do that only for designs with certain timeouts, so this scenario takes its pace from a profile
  * of the design.
  */
-export function repeatedFailoversOf(design: SurveyedDesign, survey: DesignSurvey): Scenario {
-  const takeover = paceOfFailover(survey);
+export function repeatedFailoversOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
+  const takeover = paceOfFailover(profile);
   const [mainWorkload = "register", ...others] = supportedWorkloads(design);
   return defineScenario({
     name: "repeated-failovers",
@@ -25,20 +25,20 @@ export function repeatedFailoversOf(design: SurveyedDesign, survey: DesignSurvey
 
     plan(random) {
       const limits = random("limits");
-      // Without a failover to wait for, outages should be both shorter and longer than usual timeouts.
-      const pace = survey.movesPrimary ? takeover : limits.pick([takeover, takeover, 50 * MILLISECOND, SECOND]);
-      const course = drawCourse(random("course"), pace);
+      // Without a failover to wait for, outages should be both shorter and longer than common timeouts.
+      const pace = profile.movesPrimary ? takeover : limits.pick([takeover, takeover, 50 * MILLISECOND, SECOND]);
+      const schedule = drawSchedule(random("course"), pace);
       const workload = others.length > 0 && limits.chance(1, 3) ? limits.pick(others) : mainWorkload;
       const plan = new PlanBuilder(design, pace);
-      addFailoverClients(plan, random("clients"), workload, course);
-      new FailoverFaults(plan, random("faults"), survey, course).draw();
+      addFailoverClients(plan, random("clients"), workload, schedule);
+      new FailoverFaults(plan, random("faults"), profile, schedule).draw();
       const drawn = drawCluster(limits);
       const engine = limits.chance(1, 4) ? drawn.cluster.engine : {};
       return plan.build({
         ...drawn,
-        ...surveyedCluster(course.replicas, { engine, settings: limits.chance(1, 3) ? SHORT_LOGS : {} }),
+        ...profiledCluster(schedule.replicas, { engine, settings: limits.chance(1, 3) ? SHORT_LOGS : {} }),
         priorities: limits.chance(1, 5),
-        healing: { after: course.end + pace, core: limits.choice() },
+        healing: { after: schedule.end + pace, core: limits.choice() },
       });
     },
   });

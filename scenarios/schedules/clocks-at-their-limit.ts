@@ -1,6 +1,6 @@
 import { MILLISECOND } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, RandomStream, ReadTarget } from "../kit.ts";
-import { ALL, anyOf, PRIMARY, strike, type Schedule } from "./schedule.ts";
+import { ALL, anyOf, PRIMARY, inject, type Schedule } from "./schedule.ts";
 
 /** Designs allow for clocks that are wrong by this much in either direction, in parts per million. */
 const MAX_DRIFT = 100_000;
@@ -31,10 +31,10 @@ export const clocksAtTheirLimit: Schedule = (random, { takeover, lease }) => {
     span,
     clients: [writer(cut, term), ...readers(random, target, cut, term)],
     faults: [
-      strike(0, span, { role: "node", choice: 0, count: ALL }, { kind: "clock-drift", ppm: -ppm }),
-      strike(0, span, holder, { kind: "clock-drift", ppm }),
-      strike(late, cut - late, grantors, { kind: "late-packets", delay }),
-      strike(cut, span - cut, holder, { kind: "partition", shape: "from-nodes" }),
+      inject(0, span, { role: "node", choice: 0, count: ALL }, { kind: "clock-drift", ppm: -ppm }),
+      inject(0, span, holder, { kind: "clock-drift", ppm }),
+      inject(late, cut - late, grantors, { kind: "late-packets", delay }),
+      inject(cut, span - cut, holder, { kind: "partition", shape: "from-nodes" }),
     ],
   };
 };

@@ -1,7 +1,7 @@
 import { MILLISECOND, SECOND } from "../kit.ts";
 import type { ClientPlan, ClientStep, Duration, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import type { PlannedFault } from "../../runs/faults/fault.ts";
-import { begin, PRIMARY, SPREAD_KEYS, strike, type Schedule, type ScheduleContext } from "./schedule.ts";
+import { begin, PRIMARY, SPREAD_KEYS, inject, type Schedule, type ScheduleContext } from "./schedule.ts";
 
 const CHANGE: Duration = 400 * MILLISECOND;
 /** The time from one client's second write to the request of the idle client that depends on that write. */
@@ -36,10 +36,10 @@ export const idleClients: Schedule = (random, stage) => {
 /** Cuts off or pauses the primary, so that it does not know of its successor when the idle clients reach it again. */
 function replacement(random: RandomStream, acts: Duration): PlannedFault[] {
   const lasts = acts - CHANGE;
-  const apart = strike(CHANGE, lasts + SECOND, PRIMARY, { kind: "partition", shape: "from-nodes" });
+  const apart = inject(CHANGE, lasts + SECOND, PRIMARY, { kind: "partition", shape: "from-nodes" });
   // A paused node finds the requests waiting when it resumes, before any of its timers.
-  const paused = strike(CHANGE, lasts + 100 * MILLISECOND, PRIMARY, { kind: "pause" });
-  const isolated = strike(CHANGE, lasts, PRIMARY, { kind: "partition", shape: "isolate" });
+  const paused = inject(CHANGE, lasts + 100 * MILLISECOND, PRIMARY, { kind: "pause" });
+  const isolated = inject(CHANGE, lasts, PRIMARY, { kind: "partition", shape: "isolate" });
   return random.pick([[paused], [apart, paused], [apart, isolated]]);
 }
 

@@ -1,5 +1,5 @@
 import { MILLISECOND, SECOND, type Duration, type PlannedFault, type RandomStream } from "../kit.ts";
-import { anyOf, begin, drawOutage, PRIMARY, strike, type Schedule } from "./schedule.ts";
+import { anyOf, begin, drawOutage, PRIMARY, inject, type Schedule } from "./schedule.ts";
 import { stretch } from "./stretched-procedure.ts";
 
 const BEGINS: Duration = 400 * MILLISECOND;
@@ -15,7 +15,7 @@ export const interruptedProcedure: Schedule = (random, stage) => {
   );
   const again = BEGINS + lasts + random.below(SECOND);
   // Foreign messages arrive at a random step, because the ports on which a node listens change during the procedure.
-  const strangers = strike(BEGINS + random.below(lasts), 0, anyOf(random, "node"), { kind: "foreign-messages" });
+  const strangers = inject(BEGINS + random.below(lasts), 0, anyOf(random, "node"), { kind: "foreign-messages" });
   return {
     span: again + SECOND,
     faults: [...faults, lateEntries(random, lasts), ...failovers.flat(), strangers, ...begin(random, again, actions)],
@@ -28,14 +28,14 @@ function lateEntries(random: RandomStream, within: Duration): PlannedFault {
   const lasts = before + random.below(within);
   const replica = { ...anyOf(random, "replica"), count: random.between(1, 2) };
   return random.pick([
-    strike(BEGINS - before, before, PRIMARY, { kind: "late-packets", delay: lasts }),
-    strike(BEGINS - before, lasts, replica, { kind: "partition", shape: "from-nodes" }),
-    strike(BEGINS - before, lasts, replica, { kind: "disk-stall" }),
+    inject(BEGINS - before, before, PRIMARY, { kind: "late-packets", delay: lasts }),
+    inject(BEGINS - before, lasts, replica, { kind: "partition", shape: "from-nodes" }),
+    inject(BEGINS - before, lasts, replica, { kind: "disk-stall" }),
   ]);
 }
 
 function failover(random: RandomStream, at: Duration, within: Duration): PlannedFault[] {
-  const outage = strike(at, random.between(MILLISECOND, 2 * within), PRIMARY, drawOutage(random));
+  const outage = inject(at, random.between(MILLISECOND, 2 * within), PRIMARY, drawOutage(random));
   const promotion = begin(random, at, [random.pick(["promote", "failover"]), "transfer-leader"]);
   return random.pick([[outage], promotion, [outage, ...promotion]]);
 }

@@ -1,6 +1,6 @@
 import type { TraceKind } from "../../runs/events.ts";
 import { MILLISECOND, SECOND, type ClientPlan, type Duration, type RandomStream } from "../kit.ts";
-import { anyOf, PRIMARY, strike, type Schedule, type Scheduled } from "./schedule.ts";
+import { anyOf, PRIMARY, inject, type Schedule, type Scheduled } from "./schedule.ts";
 
 const BEGINS: Duration = 400 * MILLISECOND;
 const KEY = "k01";
@@ -33,8 +33,8 @@ function longTail(takeover: Duration): Scheduled {
     span: back + SECOND,
     clients: [...tailWriters(TAIL, BEGINS), writer("large", large, 1_000)],
     faults: [
-      strike(BEGINS - MILLISECOND, back - BEGINS, PRIMARY, { kind: "partition", shape: "from-nodes" }),
-      strike(BEGINS + 50 * MILLISECOND, back - BEGINS, PRIMARY, { kind: "partition", shape: "isolate" }),
+      inject(BEGINS - MILLISECOND, back - BEGINS, PRIMARY, { kind: "partition", shape: "from-nodes" }),
+      inject(BEGINS + 50 * MILLISECOND, back - BEGINS, PRIMARY, { kind: "partition", shape: "isolate" }),
     ],
   };
 }
@@ -48,13 +48,13 @@ function lateAcknowledgements(random: RandomStream): Scheduled {
     span,
     clients: [writer("large", [0, ...times], 500)],
     faults: [
-      strike(BEGINS, lasts, replica, { kind: "disk-stall" }),
+      inject(BEGINS, lasts, replica, { kind: "disk-stall" }),
       // The reset makes the primary forget which entries it has already sent to the replica.
-      strike(BEGINS + random.between(Math.floor(lasts / 2), lasts), 0, replica, { kind: "connection-reset" }),
+      inject(BEGINS + random.between(Math.floor(lasts / 2), lasts), 0, replica, { kind: "connection-reset" }),
       // The replica takes so long to install its copy that it is sent another one, which arrives after it has caught up.
-      strike(BEGINS + lasts, SECOND / 2, replica, { kind: "disk-slow", factor: 100 }),
+      inject(BEGINS + lasts, SECOND / 2, replica, { kind: "disk-slow", factor: 100 }),
       {
-        ...strike(BEGINS, 700 * MILLISECOND, replica, { kind: "held-messages", message: "InstallSnapshot" }),
+        ...inject(BEGINS, 700 * MILLISECOND, replica, { kind: "held-messages", message: "InstallSnapshot" }),
         trigger: { step: { event: "full-sync-received" satisfies TraceKind }, nth: 1 },
       },
     ],

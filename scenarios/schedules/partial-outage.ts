@@ -1,6 +1,6 @@
 import { FOR_GOOD, MILLISECOND, SECOND, type ClientPlan, type Duration, type RandomStream } from "../kit.ts";
 import type { MomentKind } from "../../runs/faults/moment.ts";
-import { anyOf, begin, drawOutage, SPREAD_KEYS, strike, type Schedule } from "./schedule.ts";
+import { anyOf, begin, drawOutage, SPREAD_KEYS, inject, type Schedule } from "./schedule.ts";
 
 /** These outages outlast the designs' timeouts: 10 s for procedures, copies and locks, and 20 s for replicas. */
 const OUTAGES: readonly Duration[] = [13 * SECOND, 13 * SECOND, 23 * SECOND];
@@ -31,12 +31,12 @@ export const partialOutage: Schedule = (random, { procedures }) => {
     faults: [
       ...begin(random, at - random.below(random.pick([20, 100]) * MILLISECOND), random.pick(procedures)),
       ...leaves.map((time, choice) =>
-        strike(time + random.below(8 * MILLISECOND), FOR_GOOD, { role: "client", choice }, ISOLATED),
+        inject(time + random.below(8 * MILLISECOND), FOR_GOOD, { role: "client", choice }, ISOLATED),
       ),
-      strike(at, lasts, away, outage),
-      { ...strike(back, brief(), away, drawOutage(random)), moment: { kind, nth: 1 } },
+      inject(at, lasts, away, outage),
+      { ...inject(back, brief(), away, drawOutage(random)), moment: { kind, nth: 1 } },
       // One more outage may hit the node that sends a copy, or one that could not clean up while the others were away.
-      strike(back + brief(), brief(), anyOf(random, "node"), drawOutage(random)),
+      inject(back + brief(), brief(), anyOf(random, "node"), drawOutage(random)),
     ],
   };
 };

@@ -54,7 +54,7 @@ export const RESET: Fault = { kind: "connection-reset" };
 
 /** Cuts a host off from the other nodes. Clients still reach it. */
 export const FROM_NODES: Fault = { kind: "partition", shape: "from-nodes" };
-/** Cuts only the links between the hosts that the fault strikes. */
+/** Cuts only the links between the hosts that the fault hits. */
 export const BETWEEN: Fault = { kind: "partition", shape: "between" };
 
 /** A count that selects all hosts of a role, because no plan has this many. */
@@ -63,8 +63,8 @@ export const ALL = 60;
 /** Beginnings of keys that lie in different ranges of a sharded cluster, whichever boundaries a scenario has drawn. */
 export const SPREAD_KEYS: readonly string[] = ["a0", "a2", "k00", "k01", "k03", "l2"];
 
-/** Returns a fault that strikes at a fixed time, without waiting for a write or a trigger. */
-export function strike(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault): PlannedFault {
+/** Returns a fault that hits at a fixed time, without waiting for a write or a trigger. */
+export function inject(at: Duration, lasts: Duration, on: FaultSubject, fault: Fault): PlannedFault {
   return { at, lasts, duringWrite: false, on, fault };
 }
 
@@ -123,5 +123,5 @@ export function drawOutage(random: RandomStream): Fault {
 /** Lets an operator begin a procedure, by whichever of its actions the design has. */
 export function begin(random: RandomStream, at: Duration, actions: readonly string[]): PlannedFault[] {
   const on = anyOf(random, "node");
-  return actions.map((action) => strike(at, 0, on, { kind: "operator", action }));
+  return actions.map((action) => inject(at, 0, on, { kind: "operator", action }));
 }

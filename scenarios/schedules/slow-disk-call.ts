@@ -1,6 +1,6 @@
 import { MILLISECOND, SECOND } from "../../host/time.ts";
 import type { MomentKind } from "../../runs/faults/moment.ts";
-import { anyOf, begin, drawOutage, PRIMARY, strike, type Schedule } from "./schedule.ts";
+import { anyOf, begin, drawOutage, PRIMARY, inject, type Schedule } from "./schedule.ts";
 
 const CALLS: readonly MomentKind[] = ["write-begins", "sync-begins", "sync-begins", "rename-begins"];
 const TAKE_OVER = ["promote", "transfer-leader"];
@@ -18,16 +18,16 @@ export const slowDiskCall: Schedule = (random, { takeover }) => {
   const moment = { kind: random.pick(CALLS), nth: random.between(1, 3) };
   // A call on a shared disk is a message to its server, so delaying a few packets lets later calls overtake it.
   const sent = at + random.below(10 * MILLISECOND);
-  const shared = strike(sent, 2 * MILLISECOND, on, { kind: "late-packets", delay: lasts });
+  const shared = inject(sent, 2 * MILLISECOND, on, { kind: "late-packets", delay: lasts });
   const attempt = [
-    strike(at, random.below(lasts), PRIMARY, drawOutage(random)),
-    ...TAKE_OVER.map((action) => strike(at, 0, on, { kind: "operator", action })),
+    inject(at, random.below(lasts), PRIMARY, drawOutage(random)),
+    ...TAKE_OVER.map((action) => inject(at, 0, on, { kind: "operator", action })),
   ];
   return {
     span: at + lasts + SECOND,
     faults: [
       // A stall of the shared disk would hold up the successor too, so that no takeover could overtake the call.
-      { ...strike(at, lasts, { ...on, mount: "local" }, { kind: "disk-stall" }), moment },
+      { ...inject(at, lasts, { ...on, mount: "local" }, { kind: "disk-stall" }), moment },
       { ...shared, duringWrite: isOfPrimary },
       ...(isOfPrimary ? [] : attempt),
       ...begin(random, at + random.between(100, 500) * MILLISECOND, TAKE_OVER),

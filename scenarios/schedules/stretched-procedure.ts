@@ -1,6 +1,6 @@
 import type { TraceKind } from "../../runs/events.ts";
 import { ALL_NODES, MILLISECOND, SECOND, type Duration, type PlannedFault, type RandomStream } from "../kit.ts";
-import { begin, strike, type Schedule, type ScheduleContext } from "./schedule.ts";
+import { begin, inject, type Schedule, type ScheduleContext } from "./schedule.ts";
 
 /** About how many messages in a row the driver of a procedure sends and awaits. */
 const MESSAGES = 24;
@@ -23,7 +23,7 @@ export function stretch(random: RandomStream, { procedures, driver }: ScheduleCo
   const latency = random.pick([10, 30, 60]) * MILLISECOND;
   const lasts = MESSAGES * latency;
   const slow = (from: Duration): PlannedFault =>
-    strike(from, 2 * lasts, { role: driver, choice: 0, count: 2 }, { kind: "slow-link", latency });
+    inject(from, 2 * lasts, { role: driver, choice: 0, count: 2 }, { kind: "slow-link", latency });
   return { actions, lasts, slow, faults: [...begin(random, at, actions), slow(at)] };
 }
 
@@ -42,7 +42,7 @@ export const stretchedProcedure: Schedule = (random, stage) => {
       const from = at + random.below(lasts);
       at = from + MILLISECOND;
       faults.push(
-        strike(from, MILLISECOND + random.below(lasts), { role: "operator", choice: 0 }, { kind: "clog" }),
+        inject(from, MILLISECOND + random.below(lasts), { role: "operator", choice: 0 }, { kind: "clog" }),
         ...begin(random, at, actions),
         slow(at),
       );
@@ -54,7 +54,7 @@ export const stretchedProcedure: Schedule = (random, stage) => {
       });
       const stopped = REPLACEMENT + random.below(lasts / 4);
       faults.push(
-        { ...strike(at, stopped, ALL_NODES, { kind: "pause" }), ...takenUp(1, random.below(lasts / 2)) },
+        { ...inject(at, stopped, ALL_NODES, { kind: "pause" }), ...takenUp(1, random.below(lasts / 2)) },
         { ...slow(at), ...takenUp(2, 0) },
       );
       at += REPLACEMENT + lasts / 2;

@@ -1,5 +1,5 @@
 import { MILLISECOND, type Duration } from "../../host/time.ts";
-import { ALL, anyOf, strike, type Schedule } from "./schedule.ts";
+import { ALL, anyOf, inject, type Schedule } from "./schedule.ts";
 
 const CRASHES = 10;
 const BETWEEN: Duration = 150 * MILLISECOND;
@@ -12,7 +12,7 @@ export const tornWrites: Schedule = (random) => {
   const span = CRASHES * BETWEEN;
   const short = { kind: "short-transfer", perMillion: 700_000 } as const;
   const crashes = Array.from({ length: CRASHES }, (_, crash) => ({
-    ...strike(crash * BETWEEN, random.between(1, 30) * MILLISECOND, anyOf(random, "node"), {
+    ...inject(crash * BETWEEN, random.between(1, 30) * MILLISECOND, anyOf(random, "node"), {
       kind: random.pick(["kill", "kill", "power-loss"] as const),
     }),
     moment: { kind: "write-ends", nth: random.between(1, 40) } as const,
@@ -21,8 +21,8 @@ export const tornWrites: Schedule = (random) => {
     span,
     engine: { writeBufferBytes: 128 },
     faults: [
-      strike(0, span, { role: "node", choice: 0, count: ALL }, short),
-      strike(0, span, { role: "disk", choice: 0 }, short),
+      inject(0, span, { role: "node", choice: 0, count: ALL }, short),
+      inject(0, span, { role: "disk", choice: 0 }, short),
       ...crashes,
     ],
   };

@@ -1,5 +1,5 @@
 import type { Scenario } from "../../runs/scenario.ts";
-import { calmChanges } from "./calm-moves.ts";
+import { faultFreeChanges } from "./fault-free-moves.ts";
 import { cutTransfers } from "./cut-transfers.ts";
 import { dividedMembers } from "./divided-members.ts";
 import { failingCoordinator } from "./failing-coordinator.ts";
@@ -28,7 +28,7 @@ export const shardedScenarios: readonly Scenario[] = [
   dividedMembers,
   movingAccounts,
   skewedLoad,
-  ...calmChanges,
+  ...faultFreeChanges,
   ...lostShards,
   nineNodes,
   ...shardLoads,

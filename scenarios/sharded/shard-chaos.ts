@@ -41,7 +41,7 @@ const OVERLAPPING: Needs = {
 
 /**
  * Splits, merges and moves ranges all the time, several at once, while leaders hand over and faults of all kinds
- * strike: most published bugs of sharded systems need two of these at the same moment.
+ * hit: most published bugs of sharded systems need two of these at the same moment.
  */
 export const shardChaos = defineScenario({
   name: "shard-chaos",

@@ -1,15 +1,15 @@
 import { metricColumns, type TableDefinition } from "../../runs/results/comparison-table.ts";
 import { upgradeMeasures } from "../wal-stream/tables.ts";
-import { CALM_CHANGES, calmChangeOf } from "./calm-moves.ts";
+import { FAULT_FREE_CHANGES, faultFreeChangeOf } from "./fault-free-moves.ts";
 import { upgradeToShards } from "./upgrade-to-shards.ts";
 
 const READ_INDEX = ["sharded:read-index"] as const;
 
 /** Tables that show how long clients wait while shards change, and while a Raft group becomes a sharded cluster. */
 export const shardedTables: readonly TableDefinition[] = [
-  ...CALM_CHANGES.map((action): TableDefinition => ({
+  ...FAULT_FREE_CHANGES.map((action): TableDefinition => ({
     title: { id: "table-shard-changes", params: { action } },
-    scenario: calmChangeOf(action),
+    scenario: faultFreeChangeOf(action),
     topologies: READ_INDEX,
     measures: metricColumns("write-latency", "p50", "p99", "greatest"),
   })),

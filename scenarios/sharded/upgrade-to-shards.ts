@@ -9,12 +9,12 @@ export const upgradeToShards: readonly Scenario[] = [
     name: "upgrade-to-shards",
     summary: "an operator divides a Raft group's data among shards under load; nothing fails",
     path: TO_SHARDS,
-    struck: false,
+    injected: false,
   }),
   upgradeOf({
     name: "upgrade-to-shards-struck",
     summary: "an operator divides a Raft group's data among shards, and completes it although the leader fails",
     path: TO_SHARDS,
-    struck: true,
+    injected: true,
   }),
 ];

@@ -78,7 +78,7 @@ function failure(random: RandomStream, fault: Fault, role: FaultSubject["role"],
 
 /**
  * Draws a plan in which clients read and write at a steady rate while something fails. Of these faults, the evaluated
- * document's shared disk tolerates only the end of a process. The others strike nevertheless, so that their effects can
+ * document's shared disk tolerates only the end of a process. The others hit nevertheless, so that their effects can
  * be measured.
  */
 export function underFailure(

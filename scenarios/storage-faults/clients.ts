@@ -4,14 +4,14 @@
  */
 
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
-import type { DesignSurvey, SurveyedDesign } from "../survey/design-survey.ts";
+import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import type { ClientPlan, ClientStep, PlannedOperation, RandomStream, WorkloadKind } from "../kit.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
-import { type StorageCourse, READS_PER_ROUND } from "./rounds.ts";
+import { type StorageSchedule, READS_PER_ROUND } from "./rounds.ts";
 
 /** Sizes at which engines begin a new page or block, or at which a length no longer fits into 16 bits. */
 const BOUNDARIES = [4096, 8192, 32_768, 65_536];
-/** The largest of the usual values. It still fits into a datagram. */
+/** The largest of the default values. It still fits into a datagram. */
 const LARGE = 3000;
 /** Lists are short, so only a batch of many appends crosses a sector. */
 const BATCH_SIZES = [2, 3, 5, 20];
@@ -21,9 +21,9 @@ type DrawOperation = (key: string) => PlannedOperation;
 /** @param crossesPages whether most values must cross the boundary of a page, which is where Linux cuts a write */
 export function storageClients(
   random: RandomStream,
-  design: SurveyedDesign,
-  survey: DesignSurvey,
-  course: StorageCourse,
+  design: ProfiledDesign,
+  profile: DesignProfile,
+  schedule: StorageSchedule,
   crossesPages = false,
 ): ClientPlan[] {
   const workload = drawWorkload(random, design);
@@ -32,7 +32,7 @@ export function storageClients(
   let { change, read } = plain;
   if (workload === "list-append") change = drawBatches(random, nextKey);
   if (workload === "register") {
-    const nextSize = crossesPages ? () => random.between(LARGE / 2, LARGE) : drawSizes(random, survey, course);
+    const nextSize = crossesPages ? () => random.between(LARGE / 2, LARGE) : drawSizes(random, profile, schedule);
     change = drawChanges(random, design, nextSize);
     if ((design.operations?.includes("scan") ?? true) && random.chance(1, 2))
       read = (key) => (random.chance(1, 3) ? { op: "scan", from: key, limit: random.between(1, 20) } : plain.read(key));
@@ -40,11 +40,11 @@ export function storageClients(
   const writers = Array.from({ length: random.pick([1, 1, 1, 2, 4]) }, (): ClientStep[] => []);
   const readsInEight = random.pick([0, 1, 4]);
   const used: string[] = [];
-  for (const round of course.rounds) {
+  for (const round of schedule.rounds) {
     for (let place = 0; place < round.writes; place++) {
       // All writers begin at the same time, so that a store can commit their changes as a group.
       const writer = place % writers.length;
-      const at = round.at + (place - writer) * course.period;
+      const at = round.at + (place - writer) * schedule.period;
       const key = nextKey();
       if (used.includes(key) && random.chance(readsInEight, 8))
         writers[writer]?.push({ at, wait: 0, operation: read(key) });
@@ -56,14 +56,14 @@ export function storageClients(
       writers[0]?.push({ at: round.readsAt, wait: 0, operation: read(key) });
   }
   // The healing begins when all clients are done, so this read keeps it from coming before the last crash.
-  writers[0]?.push({ at: course.end, wait: 0, operation: read(random.pick(used)) });
+  writers[0]?.push({ at: schedule.end, wait: 0, operation: read(random.pick(used)) });
   return writers
     .filter((steps) => steps.length > 0)
-    .map((steps, at) => ({ name: `writer-${at + 1}`, workload, patience: course.patience, keepAlive: true, steps }));
+    .map((steps, at) => ({ name: `writer-${at + 1}`, workload, patience: schedule.patience, keepAlive: true, steps }));
 }
 
 /** Prefers registers and batches. The other workloads show a change that a recovery applies twice. */
-function drawWorkload(random: RandomStream, design: SurveyedDesign): WorkloadKind {
+function drawWorkload(random: RandomStream, design: ProfiledDesign): WorkloadKind {
   const supported = supportedWorkloads(design);
   const wanted = random.pick<WorkloadKind>(["list-append", "list-append", "counter"]);
   return supported.includes(wanted) && random.chance(1, 2) ? wanted : (supported[0] ?? "register");
@@ -80,16 +80,16 @@ function drawKeys(random: RandomStream): () => string {
   };
 }
 
-function drawSizes(random: RandomStream, { nodes, storage }: DesignSurvey, course: StorageCourse): () => number {
-  const surveyed = course.reachesCleanup ? 2 * storage.valueBytes : 100;
-  const largest = random.pick([20, surveyed, surveyed, LARGE]);
+function drawSizes(random: RandomStream, { nodes, storage }: DesignProfile, schedule: StorageSchedule): () => number {
+  const profiled = schedule.reachesCleanup ? 2 * storage.valueBytes : 100;
+  const largest = random.pick([20, profiled, profiled, LARGE]);
   // A cluster may send each value in one datagram, which is a limit of its protocol and no bug of its storage.
   const hasHuge = nodes === 1 && random.chance(1, 4);
   return () =>
     hasHuge && random.chance(1, 25) ? random.pick(BOUNDARIES) + random.between(-64, 64) : random.between(8, largest);
 }
 
-function drawChanges(random: RandomStream, { operations }: SurveyedDesign, nextSize: () => number): DrawOperation {
+function drawChanges(random: RandomStream, { operations }: ProfiledDesign, nextSize: () => number): DrawOperation {
   const deletesInEight = (operations?.includes("delete") ?? true) ? random.pick([0, 1, 2, 5]) : 0;
   const present = new Set<string>();
   let serial = 0;

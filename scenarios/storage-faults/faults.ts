@@ -1,18 +1,18 @@
 /**
  * Draws the faults of scenario `storage-faults`. Each round has a short sequence of crashes and disk errors. The first
- * strikes the writes, and each further one strikes what the nodes do about the one before.
+ * hits the writes, and each further one hits what the nodes do about the one before.
  */
 
 import { aimAtMount } from "../../runs/faults/draw-faults.ts";
 import type { CallStep, Trigger } from "../../runs/faults/trigger.ts";
 import type { DiskCall } from "../../sim/fs/disk-fault.ts";
 import type { FaultKind, FaultModel } from "../../topologies/definition/fault-model.ts";
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 import { ALL_NODES, drawFaultOf } from "../kit.ts";
 import type { Duration, Fault, FaultSubject, Plan, PlannedFault, RandomStream } from "../kit.ts";
-import { ALWAYS, strike } from "../schedules/schedule.ts";
-import type { StorageCourse, WriteRound } from "./rounds.ts";
-import type { CountedCall, StorageSurvey } from "./survey.ts";
+import { ALWAYS, inject } from "../schedules/schedule.ts";
+import type { StorageSchedule, WriteRound } from "./rounds.ts";
+import type { CountedCall, StorageProfile } from "./profile.ts";
 
 /** The n-th disk call of a kind. */
 interface CallAim extends Omit<CallStep, "edge"> {
@@ -30,7 +30,7 @@ const CRASHES = ["kill", "power-loss", "power-loss"] as const;
 /** A crash matters most beside a call that changes the disk. Calls that are not listed have the weight 1. */
 const FOR_CRASHES: CallWeights = { open: 3, pwrite: 5, fsync: 5, ftruncate: 10, rename: 10, link: 10, unlink: 10 };
 const FOR_ERRORS: CallWeights = { open: 2, pread: 10, pwrite: 5, fsync: 8, ftruncate: 3, rename: 4, unlink: 2 };
-/** The survey leaves no torn record, so it does not see the calls that repair one. */
+/** The profile leaves no torn record, so it does not see the calls that repair one. */
 const REPAIRS: readonly CountedCall[] = [
   { call: "ftruncate", count: 1 },
   { call: "pwrite", count: 2 },
@@ -44,43 +44,43 @@ const FIRST_START: readonly CountedCall[] = [...SOON, { call: "open", count: 6 }
 
 export class StorageFaults {
   private readonly random: RandomStream;
-  private readonly survey: StorageSurvey;
+  private readonly profile: StorageProfile;
   private readonly model: FaultModel;
-  private readonly course: StorageCourse;
+  private readonly schedule: StorageSchedule;
   private readonly crashes: readonly (typeof CRASHES)[number][];
   /** How many of four faults are disk errors. */
   private readonly errorsInFour: number;
-  /** Whether a fault strikes only the node that makes the call. Otherwise no replica is spared to repair the damage. */
+  /** Whether a fault hits only the node that makes the call. Otherwise no replica is spared to repair the damage. */
   private readonly sparesOthers: boolean;
   private readonly faults: PlannedFault[] = [];
 
-  constructor(random: RandomStream, survey: DesignSurvey, model: FaultModel, course: StorageCourse) {
+  constructor(random: RandomStream, profile: DesignProfile, model: FaultModel, schedule: StorageSchedule) {
     this.random = random;
-    this.survey = survey.storage;
+    this.profile = profile.storage;
     this.model = model;
-    this.course = course;
+    this.schedule = schedule;
     this.crashes = CRASHES.filter((kind) => model.within.has(kind));
-    // Errors need an unbounded plan, in which a crash beyond the fault model would strike too, and excuse any loss.
+    // Errors need an unbounded plan, in which a crash beyond the fault model would hit too, and excuse any loss.
     this.errorsInFour = this.crashes.every((kind) => this.isTolerated(kind)) ? random.pick([0, 1, 2, 3]) : 0;
-    this.sparesOthers = survey.nodes > 1 && random.chance(1, 2);
+    this.sparesOthers = profile.nodes > 1 && random.chance(1, 2);
   }
 
   draw(): Pick<Plan, "faults" | "unbounded"> {
-    const { random, course, faults } = this;
+    const { random, schedule, faults } = this;
     // Only a restart shows what is on a disk. This plan tells `isBeyondModel` that the scenario cannot test the design.
-    if (this.crashes.length === 0) return { faults: [strike(0, this.survey.downtime, ALL_NODES, { kind: "kill" })] };
-    if (random.chance(1, 2)) this.strikeFirstStart();
+    if (this.crashes.length === 0) return { faults: [inject(0, this.profile.downtime, ALL_NODES, { kind: "kill" })] };
+    if (random.chance(1, 2)) this.injectIntoFirstStart();
     if (this.isTolerated("short-transfer") && random.chance(1, 6))
-      this.add({ at: 0 }, course.end, { kind: "short-transfer", perMillion: 300_000 });
+      this.add({ at: 0 }, schedule.end, { kind: "short-transfer", perMillion: 300_000 });
     const stepsClock = this.isTolerated("clock-step") && random.chance(1, 4);
-    const aimsAtDirectories = course.reachesCleanup && this.crashes.includes("power-loss") && random.chance(1, 5);
-    for (const round of course.rounds) {
+    const aimsAtDirectories = schedule.reachesCleanup && this.crashes.includes("power-loss") && random.chance(1, 5);
+    for (const round of schedule.rounds) {
       if (stepsClock && random.chance(1, 2))
         this.add({ at: this.drawTime(round) }, 0, drawFaultOf(random, "clock-step"));
-      if (aimsAtDirectories) this.strikeDirectoryChanges(round);
-      else this.strikeRound(round);
+      if (aimsAtDirectories) this.injectIntoDirectoryChanges(round);
+      else this.injectRound(round);
     }
-    this.addCrash({ at: course.lastCrash });
+    this.addCrash({ at: schedule.lastCrash });
     return { faults: random.chance(1, 2) ? aimAtMount(faults, "shared") : faults, unbounded: this.errorsInFour > 0 };
   }
 
@@ -89,70 +89,70 @@ export class StorageFaults {
    * bug after any other fault, so these plans try nothing else.
    */
   drawDroppedPages(): Pick<Plan, "faults"> {
-    const { random, course } = this;
-    for (const round of course.rounds) {
+    const { random, schedule } = this;
+    for (const round of schedule.rounds) {
       const { at, writes } = round;
       const syncs = this.expectCalls(round).filter(({ call }) => call === "fsync");
       const aim: CallAim = syncs.length > 0 ? this.drawAim(syncs, {}) : { call: "fsync", nth: 1 };
-      this.add({ at }, 2 * course.period, DROPPED_PAGES, this.triggerAt(aim, "begins"));
+      this.add({ at }, 2 * schedule.period, DROPPED_PAGES, this.triggerAt(aim, "begins"));
       // The next append may write the same page again. But only later writes show a log that goes on behind a hole.
       if (random.chance(2, 3)) this.addPowerLossOnReliance(at);
-      else this.addPowerLoss(at + writes * course.period + course.patience);
+      else this.addPowerLoss(at + writes * schedule.period + schedule.patience);
     }
-    this.addPowerLoss(course.lastCrash);
+    this.addPowerLoss(schedule.lastCrash);
     return { faults: this.faults };
   }
 
   private addPowerLoss(at: Duration): void {
-    this.add({ at }, this.survey.downtime, { kind: "power-loss" });
+    this.add({ at }, this.profile.downtime, { kind: "power-loss" });
   }
 
-  private strikeFirstStart(): void {
+  private injectIntoFirstStart(): void {
     const due = { at: 0, fromStart: true };
     const aim = this.drawAim(FIRST_START, {});
     if (!this.drawsError()) return this.addCrash(due, aim);
     this.addError(due, aim);
-    this.addCrash({ ...due, at: this.course.patience });
+    this.addCrash({ ...due, at: this.schedule.patience });
   }
 
   /**
    * Only about one power loss in ten keeps a change of a directory and drops an earlier one. A missing sync between the
    * two therefore needs many more attempts than other bugs, and some runs try nothing else.
    */
-  private strikeDirectoryChanges(round: WriteRound): void {
+  private injectIntoDirectoryChanges(round: WriteRound): void {
     const changes = this.expectCalls(round).filter(({ call }) => call === "rename" || call === "unlink");
     if (changes.length === 0) return;
     for (const afterPrevious of [false, true, true]) {
       const trigger = this.triggerAt(this.drawAim(changes, {}), "ends");
-      this.add({ at: round.at, afterPrevious }, this.survey.downtime, { kind: "power-loss" }, trigger);
+      this.add({ at: round.at, afterPrevious }, this.profile.downtime, { kind: "power-loss" }, trigger);
     }
   }
 
   /** Returns the calls that the writes of a round will probably cause. */
   private expectCalls({ writes }: WriteRound): CountedCall[] {
-    const share = writes / Math.max(1, this.survey.writes);
-    const expected = this.survey.working.map((each) => ({ ...each, count: Math.round(each.count * share) }));
+    const share = writes / Math.max(1, this.profile.writes);
+    const expected = this.profile.working.map((each) => ({ ...each, count: Math.round(each.count * share) }));
     return expected.filter(({ count }) => count > 0);
   }
 
-  private strikeRound(round: WriteRound): void {
-    const { random, survey, course } = this;
+  private injectRound(round: WriteRound): void {
+    const { random, profile, schedule } = this;
     const working = this.expectCalls(round);
     const next = { at: round.at, afterPrevious: true };
     if (working.length === 0 || random.chance(1, 5)) {
       this.addCrash({ at: this.drawTime(round) });
-      if (random.chance(1, 2)) this.addAimed(next, survey.recovering);
+      if (random.chance(1, 2)) this.addAimed(next, profile.recovering);
     } else {
       this.addAimed({ at: round.at }, working);
     }
     for (let left = random.pick([0, 0, 1, 1, 3]); left > 0; left--) {
-      const calls = random.pick([survey.recovering, survey.recovering, REPAIRS, working, SOON]);
+      const calls = random.pick([profile.recovering, profile.recovering, REPAIRS, working, SOON]);
       this.addAimed(next, calls);
     }
     // A store that refuses all writes after an error makes no more calls, so only a crash at a fixed time restarts it.
     const hasEndedWithError = !CRASHES.some((kind) => kind === this.faults.at(-1)?.fault.kind);
     if (hasEndedWithError && random.chance(2, 3))
-      this.addCrash({ at: round.at + round.writes * course.period + course.patience });
+      this.addCrash({ at: round.at + round.writes * schedule.period + schedule.patience });
   }
 
   /**
@@ -160,22 +160,22 @@ export class StorageFaults {
    * power fails as soon as the node relies on the data: when it answers a client, or removes an older file.
    */
   private addPowerLossOnReliance(at: Duration): void {
-    const { random, survey } = this;
-    const removes = survey.working.some(({ call }) => call === "unlink") && random.chance(1, 3);
+    const { random, profile } = this;
+    const removes = profile.working.some(({ call }) => call === "unlink") && random.chance(1, 3);
     const nth = random.pick([1, 1, 2, 3]);
     const trigger = removes
       ? this.triggerAt({ call: "unlink", nth }, "ends")
       : { step: { event: "client-answered" }, nth, by: ALL_CLIENTS };
-    this.add({ at, afterPrevious: true }, this.survey.downtime, { kind: "power-loss" }, trigger);
+    this.add({ at, afterPrevious: true }, this.profile.downtime, { kind: "power-loss" }, trigger);
   }
 
   private addAimed(due: DueTime, calls: readonly CountedCall[]): void {
     const { random } = this;
     const isError = this.drawsError();
     const aim = this.drawAim(calls.length > 0 ? calls : SOON, isError ? FOR_ERRORS : FOR_CRASHES);
-    // The disk takes a part of the write, and the fault strikes the rest. In a model, that tears even the smallest record.
+    // The disk takes a part of the write, and the fault hits the rest. In a model, that tears even the smallest record.
     const tears = aim.call === "pwrite" && this.isTolerated("short-transfer") && random.chance(1, 2);
-    if (tears) this.add(due, this.course.period, PARTIAL_WRITES, this.triggerAt(aim, "begins"));
+    if (tears) this.add(due, this.schedule.period, PARTIAL_WRITES, this.triggerAt(aim, "begins"));
     const ownDue = tears ? { ...due, afterPrevious: true } : due;
     const ownAim = tears ? { ...aim, nth: 1 } : aim;
     if (isError) this.addError(ownDue, ownAim);
@@ -188,25 +188,25 @@ export class StorageFaults {
   private addCrash(due: DueTime, aim?: CallAim): void {
     const { random } = this;
     const crash = { kind: random.pick(this.crashes) };
-    if (aim === undefined) return this.add(due, this.survey.downtime, crash);
+    if (aim === undefined) return this.add(due, this.profile.downtime, crash);
     // The most is at stake just before a sync, and just after any other call.
     const trigger = this.triggerAt(aim, random.chance(aim.call === "fsync" ? 3 : 1, 4) ? "begins" : "ends");
     // A missing sync may do no harm until the next writes are acknowledged.
-    const delay = random.chance(1, 8) && { delay: random.between(1, 3) * this.course.period };
-    this.add(due, this.survey.downtime, crash, { ...trigger, ...delay });
+    const delay = random.chance(1, 8) && { delay: random.between(1, 3) * this.schedule.period };
+    this.add(due, this.profile.downtime, crash, { ...trigger, ...delay });
   }
 
   private addError(due: DueTime, aim: CallAim): void {
-    const { random, course } = this;
-    // An error after a call strikes the next one, which may be of a kind that the survey has not seen.
+    const { random, schedule } = this;
+    // An error after a call hits the next one, which may be of a kind that the profile has not seen.
     const edge = aim.call !== "pwrite" && random.chance(1, 8) ? "ends" : "begins";
-    this.add(due, random.between(2, 12) * course.period, this.drawError(aim.call), this.triggerAt(aim, edge));
+    this.add(due, random.between(2, 12) * schedule.period, this.drawError(aim.call), this.triggerAt(aim, edge));
   }
 
   private drawError(call: DiskCall): Fault {
     const { random } = this;
     if (call === "pwrite" && random.chance(1, 3)) return { kind: "disk-full" };
-    // Most errors strike once, because a store that has ignored one would still stop at the next.
+    // Most errors hit once, because a store that has ignored one would still stop at the next.
     const rate = random.chance(3, 4)
       ? { perMillion: ALWAYS, times: 1 }
       : { perMillion: random.pick([ALWAYS, 300_000]) };
@@ -232,7 +232,7 @@ export class StorageFaults {
 
   /** Draws a time during the writes of a round, or just after them. */
   private drawTime({ at, writes }: WriteRound): Duration {
-    return at + Math.floor((this.random.below(1000) * (writes + 1) * this.course.period) / 1000);
+    return at + Math.floor((this.random.below(1000) * (writes + 1) * this.schedule.period) / 1000);
   }
 
   private drawsError(): boolean {
@@ -248,6 +248,6 @@ export class StorageFaults {
   }
 
   private add(due: DueTime, lasts: Duration, fault: Fault, trigger?: Trigger): void {
-    this.faults.push({ ...strike(due.at, lasts, ALL_NODES, fault), ...due, ...(trigger && { trigger }) });
+    this.faults.push({ ...inject(due.at, lasts, ALL_NODES, fault), ...due, ...(trigger && { trigger }) });
   }
 }

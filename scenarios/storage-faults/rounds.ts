@@ -1,6 +1,6 @@
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 import type { Duration, RandomStream } from "../kit.ts";
-import { paceOfFailover, paceOfWrites } from "../survey/pace.ts";
+import { paceOfFailover, paceOfWrites } from "../profile/pace.ts";
 
 /** Clients write from `at` on, pause so that the nodes can recover, and read from `readsAt` on. */
 export interface WriteRound {
@@ -10,11 +10,11 @@ export interface WriteRound {
 }
 
 /** What the faults and the clients of a run must agree on. */
-export interface StorageCourse {
+export interface StorageSchedule {
   /** The time between two changes. */
   readonly period: Duration;
   readonly patience: Duration;
-  /** Whether the run writes as much data as the design needed for a compaction in the survey. */
+  /** Whether the run writes as much data as the design needed for a compaction in the profile. */
   readonly reachesCleanup: boolean;
   readonly rounds: readonly WriteRound[];
   /** The time of the last crash, after which the nodes have only what is on their disks. */
@@ -24,22 +24,24 @@ export interface StorageCourse {
 
 /** The most keys that are read at the end of a round. The verifier reads all of them at the end of the run. */
 export const READS_PER_ROUND = 6;
-const USUAL_WRITES = 40;
+const DEFAULT_WRITES = 40;
 const MAX_WRITES = 700;
 
 /** Returns the times of a {@link StorageCourse} that follow from the design, and the pause that a crash needs. */
-export function paceOfRounds(survey: DesignSurvey): Pick<StorageCourse, "period" | "patience"> & { pause: Duration } {
-  const failover = survey.movesPrimary && survey.nodes > 1 ? paceOfFailover(survey) : 0;
-  const { period, outage, patience } = paceOfWrites(survey.storage, failover);
+export function paceOfRounds(
+  profile: DesignProfile,
+): Pick<StorageSchedule, "period" | "patience"> & { pause: Duration } {
+  const failover = profile.movesPrimary && profile.nodes > 1 ? paceOfFailover(profile) : 0;
+  const { period, outage, patience } = paceOfWrites(profile.storage, failover);
   return { period, patience, pause: patience + 2 * outage };
 }
 
 /** Returns the times of rounds with these numbers of writes. Each round pauses for as long as the design needs after a crash. */
 export function scheduleRounds(
-  survey: DesignSurvey,
+  profile: DesignProfile,
   writesByRound: readonly number[],
-): Omit<StorageCourse, "reachesCleanup"> {
-  const { period, patience, pause } = paceOfRounds(survey);
+): Omit<StorageSchedule, "reachesCleanup"> {
+  const { period, patience, pause } = paceOfRounds(profile);
   const rounds: WriteRound[] = [];
   let at = 0;
   for (const writes of writesByRound) {
@@ -50,14 +52,14 @@ export function scheduleRounds(
   return { period, patience, rounds, lastCrash: at, end: at + pause };
 }
 
-export function drawStorageCourse(random: RandomStream, survey: DesignSurvey): StorageCourse {
-  const { nodes, storage } = survey;
+export function drawStorageSchedule(random: RandomStream, profile: DesignProfile): StorageSchedule {
+  const { nodes, storage } = profile;
   const { writesUntilCleanup = 0 } = storage;
   // Long runs are costly, and the bugs of a log show in short ones too.
-  const reachesCleanup = writesUntilCleanup > 0 && (writesUntilCleanup <= USUAL_WRITES || random.chance(1, 3));
-  const many = Math.max(USUAL_WRITES, reachesCleanup ? writesUntilCleanup + 1 : 0);
+  const reachesCleanup = writesUntilCleanup > 0 && (writesUntilCleanup <= DEFAULT_WRITES || random.chance(1, 3));
+  const many = Math.max(DEFAULT_WRITES, reachesCleanup ? writesUntilCleanup + 1 : 0);
   const writesByRound: number[] = [];
-  let writesLeft = nodes === 1 ? MAX_WRITES : 2 * USUAL_WRITES;
+  let writesLeft = nodes === 1 ? MAX_WRITES : 2 * DEFAULT_WRITES;
   for (let left = random.pick(nodes === 1 ? [2, 4, 8, 14] : [1, 2, 3]); left > 0; left--) {
     // A round without writes restarts a store whose log is empty, or that has not synced what it has recovered.
     const few = writesByRound.length === 0 ? 3 : random.below(3);
@@ -65,5 +67,5 @@ export function drawStorageCourse(random: RandomStream, survey: DesignSurvey): S
     writesByRound.push(writes);
     writesLeft -= writes;
   }
-  return { ...scheduleRounds(survey, writesByRound), reachesCleanup };
+  return { ...scheduleRounds(profile, writesByRound), reachesCleanup };
 }

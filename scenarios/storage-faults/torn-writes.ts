@@ -4,50 +4,54 @@
  */
 
 import type { FaultModel } from "../../topologies/definition/fault-model.ts";
-import type { DesignSurvey } from "../survey/design-survey.ts";
+import type { DesignProfile } from "../profile/design-profile.ts";
 import { ALL_NODES, type Fault, type PlannedFault, type RandomStream } from "../kit.ts";
-import { strike } from "../schedules/schedule.ts";
+import { inject } from "../schedules/schedule.ts";
 import { PARTIAL_WRITES } from "./faults.ts";
-import { scheduleRounds, type StorageCourse } from "./rounds.ts";
-import type { CountedCall } from "./survey.ts";
+import { scheduleRounds, type StorageSchedule } from "./rounds.ts";
+import type { CountedCall } from "./profile.ts";
 
 const ROUNDS = 6;
 const WRITES_PER_ROUND = 20;
 
-function listWrittenFiles({ storage }: DesignSurvey): CountedCall[] {
+function listWrittenFiles({ storage }: DesignProfile): CountedCall[] {
   return storage.working.filter(({ call }) => call === "pwrite");
 }
 
 /** A kill keeps the written part in the cache. But the machine of a killed process sends the rest to a shared disk. */
-function chooseCrash({ storage }: DesignSurvey): Fault {
+function chooseCrash({ storage }: DesignProfile): Fault {
   return { kind: storage.isShared === true ? "power-loss" : "kill" };
 }
 
-export function canTearWrites(survey: DesignSurvey, { within }: FaultModel): boolean {
-  const isTolerated = within.get("short-transfer") === "any" && within.get(chooseCrash(survey).kind) === "any";
-  return isTolerated && survey.nodes > 1 && listWrittenFiles(survey).length > 0;
+export function canTearWrites(profile: DesignProfile, { within }: FaultModel): boolean {
+  const isTolerated = within.get("short-transfer") === "any" && within.get(chooseCrash(profile).kind) === "any";
+  return isTolerated && profile.nodes > 1 && listWrittenFiles(profile).length > 0;
 }
 
 /** The writes of each round show whether the nodes have repaired the file that was torn in the round before. */
-export function planTornCourse(survey: DesignSurvey): StorageCourse {
+export function planTornSchedule(profile: DesignProfile): StorageSchedule {
   const writes = Array.from({ length: ROUNDS }, () => WRITES_PER_ROUND);
-  return { ...scheduleRounds(survey, writes), reachesCleanup: true };
+  return { ...scheduleRounds(profile, writes), reachesCleanup: true };
 }
 
-export function drawTornWrites(random: RandomStream, survey: DesignSurvey, course: StorageCourse): PlannedFault[] {
-  const { downtime, writeTime, isShared = false } = survey.storage;
-  const files = random.shuffle(listWrittenFiles(survey));
-  const crash = chooseCrash(survey);
-  const tears = course.rounds.map(({ at }, round): PlannedFault => {
+export function drawTornWrites(
+  random: RandomStream,
+  profile: DesignProfile,
+  schedule: StorageSchedule,
+): PlannedFault[] {
+  const { downtime, writeTime, isShared = false } = profile.storage;
+  const files = random.shuffle(listWrittenFiles(profile));
+  const crash = chooseCrash(profile);
+  const tears = schedule.rounds.map(({ at }, round): PlannedFault => {
     const { count: _count, ...file } = files[round % files.length] as CountedCall;
     // A write leaves for a shared disk only with the next sync.
     const delay = isShared && { delay: random.between(1, writeTime) };
     const trigger = { step: { ...file, edge: "ends" }, nth: random.between(1, 2), ...delay } as const;
-    return { ...strike(at, downtime, ALL_NODES, crash), trigger };
+    return { ...inject(at, downtime, ALL_NODES, crash), trigger };
   });
   return [
-    strike(0, course.lastCrash, { ...ALL_NODES, mount: isShared ? "shared" : "local" }, PARTIAL_WRITES),
+    inject(0, schedule.lastCrash, { ...ALL_NODES, mount: isShared ? "shared" : "local" }, PARTIAL_WRITES),
     ...tears,
-    strike(course.lastCrash, downtime, ALL_NODES, crash),
+    inject(schedule.lastCrash, downtime, ALL_NODES, crash),
   ];
 }

@@ -24,7 +24,7 @@ import { raftScenarios } from "../raft/all.ts";
 import { CAREFUL as CAREFUL_RAFT } from "../raft/expectations.ts";
 import { raftTables } from "../raft/tables.ts";
 import { writeScaling } from "../raft/write-scaling.ts";
-import { calmChanges } from "../sharded/calm-moves.ts";
+import { faultFreeChanges } from "../sharded/fault-free-moves.ts";
 import { CAREFUL as CAREFUL_SHARDED } from "../sharded/expectations.ts";
 import { shardedTables } from "../sharded/tables.ts";
 import { upgradeToShards } from "../sharded/upgrade-to-shards.ts";
@@ -349,7 +349,7 @@ const sharded: Suite = {
       { scenario: "local-reads", topologies: ["sharded:read-index"], seeds: 20 },
       ...everyMode(shardLoads, 3),
       ...everyMode(shardBalance, 3),
-      ...everyMode(calmChanges, 10),
+      ...everyMode(faultFreeChanges, 10),
       ...everyMode(upgradeToShards, 5),
     ],
     shardedClaims,

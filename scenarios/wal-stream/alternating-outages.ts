@@ -10,7 +10,7 @@ const OUTAGES: readonly Fault[] = [
 const STEPS = 50;
 
 /**
- * Each outage is long enough for the person on call to let the other node run alone. The next outage begins before,
+ * Each outage is long enough for the operator on call to let the other node run alone. The next outage begins before,
  * while or after the returning node catches up. That node may take over only once it has caught up. Random faults
  * seldom last so long.
  */

@@ -7,7 +7,7 @@ export const ALONE: Duration = 80 * MILLISECOND;
 /** What all clients of these scenarios have in common. */
 export const COMMON = { keys: 64, bytes: [20, 100], readFrom: "primary" } as const;
 
-/** Strikes the node that is the primary at that time. */
+/** Hits the node that is the primary at that time. */
 export const PRIMARY = { duringWrite: false, on: { role: "primary", choice: 0 } } as const;
 
 /**

@@ -16,7 +16,7 @@ export const doubleFailover = defineScenario({
     const limits = random("limits");
     const faults = random("faults");
     let at = 0;
-    const strikes = Array.from({ length: 5 }, () => {
+    const injections = Array.from({ length: 5 }, () => {
       at += faults.between(100, 700) * MILLISECOND;
       return drawFailure(faults, at);
     }).flat();
@@ -56,7 +56,7 @@ export const doubleFailover = defineScenario({
           readFrom: { role: "replica", fresh: "session" },
         }),
       ],
-      faults: strikes,
+      faults: injections,
       onCall: { reaction: 20 * MILLISECOND },
       healing: { after: 60 * SECOND, core: 0 },
     };

@@ -25,7 +25,7 @@ export const interruptedRewind = defineScenario({
   plan(random) {
     const moments = random("moments");
     const old = divergedPrimary(random("early"), CUT, RETURNS - CUT - ALONE);
-    const strike = (choice: number, at: number, until: number, fault: TimedFault["fault"]): TimedFault => ({
+    const inject = (choice: number, at: number, until: number, fault: TimedFault["fault"]): TimedFault => ({
       at,
       lasts: until - at,
       on: { role: "node", choice },
@@ -50,9 +50,9 @@ export const interruptedRewind = defineScenario({
       faults: [
         ...old.faults,
         stepOf(PROMOTED, "node", 1, "promote"),
-        strike(2, ALONE_AGAIN, LOST, { kind: "kill" }),
-        { ...strike(0, RETURNS, taken + moments.below(SECOND), crash()), moment: { kind: "log-cut", nth: 1 } },
-        strike(1, LOST, taken + moments.below(2 * SECOND), crash()),
+        inject(2, ALONE_AGAIN, LOST, { kind: "kill" }),
+        { ...inject(0, RETURNS, taken + moments.below(SECOND), crash()), moment: { kind: "log-cut", nth: 1 } },
+        inject(1, LOST, taken + moments.below(2 * SECOND), crash()),
         stepOf(LOST + 50 * MILLISECOND, "node", 2, "promote"),
       ],
       onCall: { reaction: SECOND },

@@ -17,13 +17,13 @@ export const addReplicas: readonly Scenario[] = [
     name: "add-replicas",
     summary: "an operator turns a single node into a cluster with replicas under load; nothing fails",
     path: TO_WAL_STREAM,
-    struck: false,
+    injected: false,
   }),
   upgradeOf({
     name: "add-replicas-struck",
     summary: "an operator turns a single node into a cluster with replicas under load, and the node fails meanwhile",
     path: TO_WAL_STREAM,
-    struck: true,
+    injected: true,
   }),
 ];
 
@@ -36,12 +36,12 @@ export const upgradeToRaft: readonly Scenario[] = [
     name: "upgrade-to-raft",
     summary: "an operator moves the cluster to Raft under load; nothing fails",
     path: TO_RAFT,
-    struck: false,
+    injected: false,
   }),
   upgradeOf({
     name: "upgrade-to-raft-struck",
     summary: "an operator moves the cluster to Raft under load, and completes it although the primary or leader fails",
     path: TO_RAFT,
-    struck: true,
+    injected: true,
   }),
 ];

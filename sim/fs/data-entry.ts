@@ -17,11 +17,11 @@ export interface DataEntry {
   readonly direct: boolean;
   /** It fills reserved space, which reads as zeros until the metadata is durable too, even after a direct write. */
   readonly fillsReserved?: boolean;
-  /** Set if a fault strikes the write on its way to the disk. */
+  /** Set if a fault hits the write on its way to the disk. */
   readonly fate?: WriteFate | undefined;
 }
 
-/** A fault that strikes a write after the operating system believes it done. */
+/** A fault that hits a write after the operating system believes it done. */
 export interface WriteFate {
   /** Called instead of writing the entry to the disk. */
   applyTo(image: DurableImage, entry: DataEntry): void;

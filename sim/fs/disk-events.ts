@@ -95,7 +95,7 @@ export type DiskEvent =
       /** For an injected failure: whether the call took effect nevertheless. */
       readonly applied: boolean;
     }
-  /** A fault rule was added or removed. `fired` is the number of calls that it struck. */
+  /** A fault rule was added or removed. `fired` is the number of calls that it hit. */
   | { readonly kind: "fault-added"; readonly disk: string; readonly fault: string }
   | { readonly kind: "fault-removed"; readonly disk: string; readonly fault: string; readonly fired: number }
   | { readonly kind: "device-lost"; readonly disk: string }

@@ -63,8 +63,8 @@ export interface ErrorFault {
   readonly followsLinux?: boolean;
 }
 
-/** Whether an error strikes a call that Linux can give the errors `possible`. */
-export function canStrike({ code, followsLinux = false }: ErrorFault, possible: readonly InjectedError[]): boolean {
+/** Whether an error hits a call that Linux can give the errors `possible`. */
+export function canInject({ code, followsLinux = false }: ErrorFault, possible: readonly InjectedError[]): boolean {
   return !followsLinux || possible.some((each) => each === code);
 }
 
@@ -122,7 +122,7 @@ export interface MisdirectedWriteFault {
   readonly to?: { readonly path: string; readonly position: number };
 }
 
-/** One bit on the disk flips permanently. The struck read is the first to return it. */
+/** One bit on the disk flips permanently. The affected read is the first to return it. */
 export interface BitRotFault {
   readonly kind: "bit-rot";
   /** The byte of the file. Default: drawn from the range that is read. */
@@ -131,7 +131,7 @@ export interface BitRotFault {
   readonly bit?: number;
 }
 
-/** Every call fails, from the one that is struck until the fault is removed. */
+/** Every call fails, from the one that is hit until the fault is removed. */
 export interface DeviceLostFault {
   readonly kind: "device-lost";
   /** Default "EIO". */
@@ -157,7 +157,7 @@ export type DiskFault =
 export type FaultOutcome = "reported" | "harmless" | "silent-loss" | "silent-damage";
 
 interface DiskFaultTraits {
-  /** The calls that it can strike. Default: all. */
+  /** The calls that it can hit. Default: all. */
   readonly calls?: readonly DiskCall[];
   readonly outcome: FaultOutcome;
 }

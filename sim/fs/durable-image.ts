@@ -5,7 +5,7 @@ import { PAGE_BYTES } from "./page.ts";
 
 /** A range on the disk whose bytes differ from what was written there. */
 export interface Damage {
-  /** The fault that has struck this place, or `overwritten` if a write meant for another place has landed here. */
+  /** The fault that has hit this place, or `overwritten` if a write meant for another place has landed here. */
   readonly kind: DiskFault["kind"] | "overwritten";
   readonly inode: number;
   /** Position of the first damaged byte in the file. */

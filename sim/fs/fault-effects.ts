@@ -1,7 +1,7 @@
 import type { RandomStream } from "../../host/random.ts";
 import type { DataEntry, WriteFate } from "./data-entry.ts";
 import type { DiskEvent } from "./disk-events.ts";
-import { canStrike, INJECTED_ERRORS, type DiskFault, type SyncFailureFault } from "./disk-fault.ts";
+import { canInject, INJECTED_ERRORS, type DiskFault, type SyncFailureFault } from "./disk-fault.ts";
 import type { ActiveFault } from "./fault-rules.ts";
 import type { Damage, DurableImage } from "./durable-image.ts";
 import { Errno } from "./errno.ts";
@@ -21,7 +21,7 @@ export type FaultedRange =
 export function affects(fault: DiskFault, range: FaultedRange): boolean {
   switch (fault.kind) {
     case "error":
-      return canStrike(fault, range.kind === "read" ? INJECTED_ERRORS.pread : INJECTED_ERRORS.pwrite);
+      return canInject(fault, range.kind === "read" ? INJECTED_ERRORS.pread : INJECTED_ERRORS.pwrite);
     case "short":
       return range.kind !== "sync" && findCuts(fault, range).count > 0;
     case "lost-write":
@@ -61,32 +61,32 @@ export class FaultEffects {
   }
 
   /** Returns how many bytes a transfer moves: all that were asked for, unless the fault makes transfers short. */
-  moved(strike: ActiveFault | undefined, path: string, transfer: Transfer): number {
+  moved(injection: ActiveFault | undefined, path: string, transfer: Transfer): number {
     const { kind, count: asked } = transfer;
-    if (strike?.rule.fault.kind !== "short") return asked;
-    const { first, step, count } = findCuts(strike.rule.fault, transfer);
+    if (injection?.rule.fault.kind !== "short") return asked;
+    const { first, step, count } = findCuts(injection.rule.fault, transfer);
     if (count === 0) return asked;
-    const moved = first + (strike.random.between(1, count) - 1) * step;
+    const moved = first + (injection.random.between(1, count) - 1) * step;
     this.emit({ kind: "transfer-short", call: kind === "read" ? "pread" : "pwrite", path, asked, moved });
     return moved;
   }
 
   /** Returns what a fault does to a write on its way to the disk; undefined if the write reaches it normally. */
-  fateOf(strike: ActiveFault | undefined, file: FileInode, path: string): WriteFate | undefined {
-    const fault = strike?.rule.fault;
+  fateOf(injection: ActiveFault | undefined, file: FileInode, path: string): WriteFate | undefined {
+    const fault = injection?.rule.fault;
     if (fault?.kind === "lost-write") return new LostWrite(this.volume, file, path, this.emit);
-    if (strike === undefined || fault?.kind !== "misdirected-write") return undefined;
-    return new MisdirectedWrite(this.volume, file, path, this.emit, strike.random, fault.to);
+    if (injection === undefined || fault?.kind !== "misdirected-write") return undefined;
+    return new MisdirectedWrite(this.volume, file, path, this.emit, injection.random, fault.to);
   }
 
   /** Flips a bit on the disk within the range that is about to be read. */
-  rot(strike: ActiveFault | undefined, file: FileInode, path: string, position: number, count: number): void {
-    const fault = strike?.rule.fault;
-    if (strike === undefined || fault?.kind !== "bit-rot") return;
+  rot(injection: ActiveFault | undefined, file: FileInode, path: string, position: number, count: number): void {
+    const fault = injection?.rule.fault;
+    if (injection === undefined || fault?.kind !== "bit-rot") return;
     const place = rottable(fault.position, { file, position, count });
     if (place === undefined) return;
-    const at = strike.random.between(place.from, place.to - 1);
-    this.rotAt(file, path, at, fault.bit ?? strike.random.below(8));
+    const at = injection.random.between(place.from, place.to - 1);
+    this.rotAt(file, path, at, fault.bit ?? injection.random.below(8));
   }
 
   /** Flips one bit of a file on the disk. */
@@ -105,8 +105,14 @@ export class FaultEffects {
    * @returns whether the sync must do nothing and report success
    * @throws Errno if the fault makes the sync fail
    */
-  sync(strike: ActiveFault | undefined, file: FileInode, path: string, position: number, range?: ByteRange): boolean {
-    return this.faultedSync(strike, path, ({ mode, evictsAtExit }) => {
+  sync(
+    injection: ActiveFault | undefined,
+    file: FileInode,
+    path: string,
+    position: number,
+    range?: ByteRange,
+  ): boolean {
+    return this.faultedSync(injection, path, ({ mode, evictsAtExit }) => {
       const fate = new LostWrite(this.volume, file, path, this.emit);
       if (isSpared(this.volume, file)) this.volume.settleFile(file, position, range);
       else this.volume.misplaceFile(file, position, fate, range);
@@ -120,8 +126,8 @@ export class FaultEffects {
    *
    * @param order the sync covers the metadata operations before this number
    */
-  syncDirectory(strike: ActiveFault | undefined, directory: DirectoryInode, path: string, order: number): boolean {
-    return this.faultedSync(strike, path, ({ sparesDirectories }) => {
+  syncDirectory(injection: ActiveFault | undefined, directory: DirectoryInode, path: string, order: number): boolean {
+    return this.faultedSync(injection, path, ({ sparesDirectories }) => {
       if (sparesDirectories === true) return;
       if (isSpared(this.volume, directory)) this.volume.settleDirectory(directory, order);
       else this.volume.misplaceDirectory(directory, order);
@@ -146,11 +152,11 @@ export class FaultEffects {
   }
 
   private faultedSync(
-    strike: ActiveFault | undefined,
+    injection: ActiveFault | undefined,
     path: string,
     markClean: (fault: SyncFailureFault) => void,
   ): boolean {
-    const fault = strike?.rule.fault;
+    const fault = injection?.rule.fault;
     if (fault?.kind === "lying-sync") {
       this.emit({ kind: "sync-lied", path });
       return true;

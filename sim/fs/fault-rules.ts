@@ -3,22 +3,22 @@ import type { Kernel } from "../kernel.ts";
 import type { DiskEvent } from "./disk-events.ts";
 import { DISK_FAULT_TRAITS, type DiskCall, type DiskFault } from "./disk-fault.ts";
 
-/** Selects the calls that a fault strikes. A call must match every field that is set. */
+/** Selects the calls that a fault hits. A call must match every field that is set. */
 export interface FaultRule {
   readonly fault: DiskFault;
-  /** Default: all calls that the fault can strike. */
+  /** Default: all calls that the fault can hit. */
   readonly calls?: readonly DiskCall[];
   /** Matches the path given to the call, or the present one of its open file. For a rename or link, either may match. */
   readonly path?: RegExp;
   /** Skips the first N matching calls. Default: 0. */
   readonly skip?: number;
-  /** Strikes at most N times. Default: unlimited. */
+  /** Hits at most N times. Default: unlimited. */
   readonly times?: number;
-  /** The probability that a remaining match is struck, in millionths. Default: all are struck. */
+  /** The probability that a remaining match is hit, in millionths. Default: all are hit. */
   readonly perMillion?: number;
 }
 
-/** A call that may be struck. */
+/** A call that may be hit. */
 export interface FaultTarget {
   /** Whether the fault would affect this call. If not, the rule waits for the next match. */
   isAffectedBy(fault: DiskFault): boolean;
@@ -29,7 +29,7 @@ const ALWAYS_AFFECTED: FaultTarget = { isAffectedBy: () => true };
 /** A rule in force. */
 export class ActiveFault {
   readonly rule: FaultRule;
-  /** The number of calls struck so far. */
+  /** The number of calls hit so far. */
   fired = 0;
   /** Draws the parameters that the fault leaves open. */
   readonly random: RandomStream;
@@ -42,8 +42,8 @@ export class ActiveFault {
     this.calls = rule.calls ?? DISK_FAULT_TRAITS[rule.fault.kind].calls;
   }
 
-  /** Decides whether the rule strikes a call. Call it once per call, since it counts matches. */
-  strikes(call: DiskCall, path: string, destination: string | undefined, target: FaultTarget): boolean {
+  /** Decides whether the rule hits a call. Call it once per call, since it counts matches. */
+  affects(call: DiskCall, path: string, destination: string | undefined, target: FaultTarget): boolean {
     const { rule } = this;
     if (this.fired >= (rule.times ?? Infinity)) return false;
     if (this.calls !== undefined && !this.calls.includes(call)) return false;
@@ -95,9 +95,9 @@ export class FaultRules {
   }
 
   /**
-   * Adds a rule. If several rules match a call, the oldest strikes.
+   * Adds a rule. If several rules match a call, the oldest hits.
    *
-   * @throws RangeError if the rule can never strike, or if its pattern keeps state between calls
+   * @throws RangeError if the rule can never hit, or if its pattern keeps state between calls
    */
   add(rule: FaultRule): ActiveFault {
     const { path, calls, fault } = rule;
@@ -133,7 +133,7 @@ export class FaultRules {
     for (const fault of this.rules) this.remove(fault);
   }
 
-  /** Returns the fault that strikes a call, if any. */
+  /** Returns the fault that hits a call, if any. */
   decide(
     call: DiskCall,
     path: string,
@@ -142,7 +142,7 @@ export class FaultRules {
   ): ActiveFault | undefined {
     if (this.lostBy !== undefined) return this.lostBy;
     for (const each of this.rules) {
-      if (!each.strikes(call, path, destination, target)) continue;
+      if (!each.affects(call, path, destination, target)) continue;
       if (each.rule.fault.kind === "device-lost") {
         this.lostBy = each;
         this.emit({ kind: "device-lost", disk: this.disk });

@@ -40,15 +40,15 @@ export class ReadCall extends LocalCall<number> {
     return super.isAffectedBy(fault) || affects(fault, { kind: "read", file, position, count, direct: this.direct });
   }
 
-  protected perform(strike?: ActiveFault): number {
+  protected perform(injection?: ActiveFault): number {
     const { kernel, volume } = this.mount.disk;
     const { file, buffer, offset, position, direct } = this;
     const available = Math.min(this.length, file.size - position);
     const length =
-      strike === undefined
+      injection === undefined
         ? this.length
-        : this.effects.moved(strike, this.path, { kind: "read", position, count: available, direct });
-    if (strike !== undefined) this.effects.rot(strike, file, this.path, position, length);
+        : this.effects.moved(injection, this.path, { kind: "read", position, count: available, direct });
+    if (injection !== undefined) this.effects.rot(injection, file, this.path, position, length);
     const count = direct
       ? volume.readDirect(file, buffer, offset, length, position)
       : volume.read(file, buffer, offset, length, position);

@@ -48,11 +48,11 @@ export class DirectorySyncCall extends AnySyncCall {
     return ((this.directory ?? this.mount.knownDirectory(this.path))?.unsynced.length ?? 0) > 0;
   }
 
-  protected perform(strike?: ActiveFault): void {
+  protected perform(injection?: ActiveFault): void {
     const { kernel, volume } = this.mount.disk;
     kernel.fingerprint.mixString(this.path);
     const directory = this.directory ?? volume.resolveDirectory(this.path);
-    if (strike !== undefined && this.effects.syncDirectory(strike, directory, this.path, this.order)) return;
+    if (injection !== undefined && this.effects.syncDirectory(injection, directory, this.path, this.order)) return;
     volume.syncDirectory(directory, this.order);
     this.mount.report({ kind: "directory-synced", path: this.path });
   }
@@ -86,12 +86,12 @@ export class SyncCall extends AnySyncCall {
     return this.file.unsynced.base < this.position;
   }
 
-  protected perform(strike?: ActiveFault): void {
+  protected perform(injection?: ActiveFault): void {
     const { kernel, volume } = this.mount.disk;
     const { file, reports, range } = this;
-    if (strike !== undefined) {
+    if (injection !== undefined) {
       try {
-        if (this.effects.sync(strike, file, this.path, this.position, range)) return;
+        if (this.effects.sync(injection, file, this.path, this.position, range)) return;
       } finally {
         reports.lostWrites = file.lostWrites;
       }

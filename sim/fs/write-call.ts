@@ -67,8 +67,8 @@ export class WriteCall extends LocalCall<number> {
     return this.isCut;
   }
 
-  protected perform(strike?: ActiveFault): number {
-    return this.write(this.direct, strike);
+  protected perform(injection?: ActiveFault): number {
+    return this.write(this.direct, injection);
   }
 
   /** Takes the place of {@link submit}, for bytes that have their space already. */
@@ -98,22 +98,22 @@ export class WriteCall extends LocalCall<number> {
   }
 
   /** @param max the number of bytes to write, unless a fault shortens the write */
-  private write(direct: boolean, strike?: ActiveFault, max = this.length): number {
+  private write(direct: boolean, injection?: ActiveFault, max = this.length): number {
     const { kernel, volume } = this.mount.disk;
     const { file, start, at: position } = this;
     const slab = this.slab as Slab;
     // The position of an appending direct write is known only now.
     if (this.direct && position % DIRECT_ALIGNMENT !== 0) throw new Errno("EINVAL");
     const length =
-      strike === undefined
+      injection === undefined
         ? max
-        : this.effects.moved(strike, this.path, { kind: "write", position, count: max, direct });
+        : this.effects.moved(injection, this.path, { kind: "write", position, count: max, direct });
     this.isCut = length < max;
-    const fate = strike === undefined ? undefined : this.effects.fateOf(strike, file, this.path);
+    const fate = injection === undefined ? undefined : this.effects.fateOf(injection, file, this.path);
     const count = volume.write(file, slab, start, length, position, direct, fate);
     this.onPlaced?.(position);
     // A write that fills the disk reports that only by its short count, and on Linux a short count means just that.
-    const fault = strike?.rule.fault;
+    const fault = injection?.rule.fault;
     const expected = fault?.kind === "short" && fault.followsLinux === true ? max : length;
     if (count < expected) this.mount.incarnation.noteFailedCall("ENOSPC");
     this.slab = undefined;

@@ -19,9 +19,9 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   const wait = async (seconds) => {
     for (let second = 0; second < seconds; second++) await press("playground-skip");
   };
-  /** @param {string} deed @param {object} params */
-  const act = async (deed, params, seconds = 1) => {
-    await press(`deed-${deed}`, params);
+  /** @param {string} userAction @param {object} params */
+  const act = async (userAction, params, seconds = 1) => {
+    await press(`user-action-${userAction}`, params);
     await wait(seconds);
   };
   const write = async () => {
@@ -54,7 +54,11 @@ export async function winChallenges({ check, checkAccess, say, open, address }) 
   await press("challenge-hint");
   await press("challenge-steps");
   const hinted = await page.locator(".challenge-hints li").first().innerText();
-  check("the hint names the first step like its button", hinted === say("deed-isolate", { host: "node-1" }), hinted);
+  check(
+    "the hint names the first step like its button",
+    hinted === say("user-action-isolate", { host: "node-1" }),
+    hinted,
+  );
   await act("isolate", { host: "node-1" });
   await write();
   await page.getByText(say("challenge-kept", { node: "node-1", key: "x", value: 1 })).waitFor();

@@ -33,8 +33,8 @@ export function* samplePlans(): Generator<Plan> {
     const plan = drawPlan(scenario, topology, index + 1);
     // Many scenarios only measure. Half of them get faults, so that their recovery is compared too.
     const random = new NamedStream(`${plan.seed}/added-faults`);
-    const isStruck = plan.faults.length === 0 && random.chance(1, 2);
-    yield isStruck ? { ...plan, faults: drawFaults(random, ADDED_FAULTS) } : plan;
+    const isAffected = plan.faults.length === 0 && random.chance(1, 2);
+    yield isAffected ? { ...plan, faults: drawFaults(random, ADDED_FAULTS) } : plan;
   }
 }
 

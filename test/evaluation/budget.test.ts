@@ -32,7 +32,7 @@ function exhaustedIn(experiment: ExperimentId): Measurements {
   return withExhausted(measured({ [RAFT.id]: {} }, DEFAULT_SYSTEM, 1), run);
 }
 
-test("the usual budget leaves a plan as it is, and a factor multiplies each limit", () => {
+test("the default budget leaves a plan as it is, and a factor multiplies each limit", () => {
   const [usual, tripled] = [applyBudget(planOf("rate"), 1), applyBudget(planOf("rate"), 3)];
   expect(usual.plan).toEqual(planOf("rate"));
   expect([tripled.budget.events, tripled.budget["processor-time"], tripled.plan.limit]).toEqual(
@@ -43,7 +43,7 @@ test("the usual budget leaves a plan as it is, and a factor multiplies each limi
 test("a load that is cut off gives no value, but an outage that outlasts its run is a result", () => {
   const limitsOf = (experiment: ExperimentId) => {
     const { plan, budget } = applyBudget(planOf(experiment), 1);
-    const ends = [{}, { events: budget.events }, { isOutOfProcessorTime: true }, { time: plan.limit }];
+    const ends = [{}, { events: budget.events }, { isOutOfCpuTime: true }, { time: plan.limit }];
     return ends.map((end) => findExhaustedLimit(plan, budget, { events: 1, time: 1, ...end }));
   };
   expect(limitsOf("rate")).toEqual([undefined, "events", "processor-time", "simulated-time"]);

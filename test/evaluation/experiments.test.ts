@@ -177,7 +177,7 @@ describe("a failure", () => {
     expect(await measure("disk", design)).toMatchObject({ down: SMALL.repair.machine, assumed: 1, everything: 1 });
   });
 
-  test("of the primary waits for the person on call, and costs asynchronous replication its lag", async () => {
+  test("of the primary waits for the operator on call, and costs asynchronous replication its lag", async () => {
     const { person, down, lost, lostTime } = await measure("machine", "wal-stream:async");
     expect(person).toBe(1);
     expect(down).toBeGreaterThanOrEqual(SMALL.repair.person);
@@ -243,7 +243,7 @@ describe("a failure", () => {
     expect(down).toBeLessThan(10 * SECOND);
   });
 
-  test("strikes a sharded cluster as often as it has machines that lead, and idle machines add no throughput", () => {
+  test("hits a sharded cluster as often as it has machines that lead, and idle machines add no throughput", () => {
     const sharded = named("sharded:read-index");
     const wide = (count: number, shards: number): System => ({
       ...ZONES,
@@ -253,12 +253,12 @@ describe("a failure", () => {
     expect([multipleOf(sharded, wide(120, 3)), multipleOf(sharded, wide(120, 120))]).toEqual([1, 10]);
   });
 
-  test("of the disk strikes a shared one at its own rate", () => {
+  test("of the disk hits a shared one at its own rate", () => {
     const rates = ["single", "shared-disk:careful"].map((design) => frequencyOf("disk", named(design), SMALL));
     expect(rates).toEqual([SMALL.failuresAYear.disk, SMALL.failuresAYear.sharedDisk]);
   });
 
-  test("strikes whatever a design has", () => {
+  test("hits whatever a design has", () => {
     const everywhere = ["process", "machine", "disk", "diskFull", "diskStall", "link", "zone"];
     const more = (design: string) => exposureOf(named(design), SMALL).filter((kind) => !everywhere.includes(kind));
     expect(exposureOf(named("single"), SMALL)).toEqual(everywhere);

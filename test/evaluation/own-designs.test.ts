@@ -71,7 +71,9 @@ describe("a design with a disk of its own and a shared one", () => {
       drain: new NodeDrain(),
       answersOnly: true,
     });
-    const wiped = faults.flatMap(({ planned, strike }) => (planned.fault.kind === "wipe" ? (strike?.hosts ?? []) : []));
+    const wiped = faults.flatMap(({ planned, injection }) =>
+      planned.fault.kind === "wipe" ? (injection?.hosts ?? []) : [],
+    );
     return { wiped, values: EXPERIMENTS[kind].values(metrics, conditions) };
   };
 

@@ -112,7 +112,7 @@ describe("at sites", () => {
     ]);
   });
 
-  test("a person promotes the standby of a primary whose machine is lost", async () => {
+  test("an operator promotes the standby of a primary whose machine is lost", async () => {
     const system = systemOf({ sites: { a: { machines: 1, to: { b: "20ms" } }, b: { standbys: 1 } } });
     const { person, down, lost } = await valuesOf("machine", "wal-stream:async", system);
     expect(person).toBe(1);

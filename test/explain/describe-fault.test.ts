@@ -3,7 +3,7 @@ import { MILLISECOND } from "../../host/time.ts";
 import { describeFault } from "../../explain/describe-fault.ts";
 import { say } from "../../messages/render.ts";
 import type { Trigger } from "../../runs/faults/trigger.ts";
-import { planned } from "../runs/support/struck-cluster.ts";
+import { planned } from "../runs/support/faulty-cluster.ts";
 
 test("a fault is described with the kind of message that it holds", () => {
   const fault = planned({ kind: "held-messages", message: "add: ok", only: "sent" });

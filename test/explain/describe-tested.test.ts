@@ -11,7 +11,7 @@ import { NOTHING_TESTED, type PromiseStatus } from "../../runs/results/tested.ts
 import { holding, reportOf, single } from "../report/support/suite-reports.ts";
 import { saying } from "../support/saying.ts";
 
-/** A run in which a read succeeded, a pause struck, and promises had these statuses. */
+/** A run in which a read succeeded, a pause hit, and promises had these statuses. */
 function judging(seed: number, promises: Readonly<Record<string, PromiseStatus>>): EntryRun {
   return {
     ...holding(seed),

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { avoidNeeds } from "../../hunt/avoid-needs.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { ALL_NODES, machines } from "../../scenarios/kit.ts";
-import { strike } from "../../scenarios/schedules/schedule.ts";
+import { inject } from "../../scenarios/schedules/schedule.ts";
 
-const faults = [strike(1, 1, ALL_NODES, { kind: "power-loss" })];
+const faults = [inject(1, 1, ALL_NODES, { kind: "power-loss" })];
 const planOf = (seed: number): Plan => ({ ...machines("nvme"), scenario: "any", seed, faults }) as unknown as Plan;
 
 test("an item keeps all that its question may need", () => {

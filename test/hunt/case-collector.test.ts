@@ -12,7 +12,7 @@ import { checkedTopology } from "../../loading/load-topology.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { ALL_NODES } from "../../scenarios/kit.ts";
-import { strike } from "../../scenarios/schedules/schedule.ts";
+import { inject } from "../../scenarios/schedules/schedule.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { tolerates } from "../../topologies/index.ts";
 import { clientDoing, planOf, read, write } from "../runs/support/scripted.ts";
@@ -43,7 +43,7 @@ const crashing = checkedTopology("store", {
 const planWith = (scenario: string, fault: Fault): Plan =>
   planOf([clientDoing("client", [write("k", "v"), read("k")])], {
     scenario,
-    faults: [strike(100 * MILLISECOND, 10 * MILLISECOND, ALL_NODES, fault)],
+    faults: [inject(100 * MILLISECOND, 10 * MILLISECOND, ALL_NODES, fault)],
     healing: { notBefore: SECOND, after: 2 * SECOND, core: 0 },
   });
 

@@ -4,7 +4,7 @@ import { addNeeds, type SearchedRun } from "../../hunt/plan-runner.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { ALL_NODES, machines } from "../../scenarios/kit.ts";
-import { strike } from "../../scenarios/schedules/schedule.ts";
+import { inject } from "../../scenarios/schedules/schedule.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 
 const LOSS = { kind: "lost-write" } as const;
@@ -14,7 +14,7 @@ const planWith = (faults: Fault[]) =>
   ({
     ...machines("nvme"),
     clients: [],
-    faults: faults.map((fault) => strike(1e6, 1e6, ALL_NODES, fault)),
+    faults: faults.map((fault) => inject(1e6, 1e6, ALL_NODES, fault)),
   }) as unknown as Plan;
 const plan = planWith(FAULTS);
 const has = ({ faults }: Plan, kind: Fault["kind"]): boolean => faults.some(({ fault }) => fault.kind === kind);

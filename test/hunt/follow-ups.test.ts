@@ -16,7 +16,7 @@ const HOLDS = {
 };
 const LOSS = { verdict: "violated", findings: [{ kind: "lost-write" }] };
 
-interface Course {
+interface Schedule {
   readonly runs: number;
   readonly workers?: number;
   readonly hintsOf: (seed: number) => readonly HintKind[];
@@ -25,7 +25,7 @@ interface Course {
 }
 
 /** Later runs end first. A follow-up has a salt. Returns the seeds that were followed up. */
-async function hunt({ runs, workers = 1, hintsOf, failing }: Course) {
+async function hunt({ runs, workers = 1, hintsOf, failing }: Schedule) {
   const search = new Search();
   const followed: number[] = [];
   const run = async (plan: Plan) => {
@@ -63,10 +63,10 @@ test("a rare kind of hint is followed up although another kind has been in vain 
 });
 
 test("a failed follow-up takes the place of its run, with any number of workers", async () => {
-  const course = { runs: 40, hintsOf: (seed: number) => (seed % 2 === 0 ? (["few"] as const) : []) };
-  const failing = Number((await hunt(course)).followed[3]);
-  const one = await hunt({ ...course, failing });
-  const several = await hunt({ ...course, failing, workers: 5 });
+  const schedule = { runs: 40, hintsOf: (seed: number) => (seed % 2 === 0 ? (["few"] as const) : []) };
+  const failing = Number((await hunt(schedule)).followed[3]);
+  const one = await hunt({ ...schedule, failing });
+  const several = await hunt({ ...schedule, failing, workers: 5 });
   expect(several.followed).toEqual(one.followed);
   for (const { search } of [one, several]) {
     expect(search.decisive).toMatchObject({ number: failing + 1, followsUp: "few", plan: { salt: 1 } });

@@ -6,7 +6,7 @@ import { runOnThisThread, thisThread } from "../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { listChecklist } from "../../scenarios/checklist/checklist.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { tolerates } from "../../topologies/definition/fault-model.ts";
 import { designOf } from "../programs/node/hosted/support.ts";
 
@@ -43,13 +43,13 @@ const createPair = (flaw: string) =>
     }),
   );
 
-let surveyed: ReturnType<typeof surveyDesign> | undefined;
+let profiled: ReturnType<typeof profileDesign> | undefined;
 
 /** Tries the item in which the power fails right after a write, and lists for each run whether it had a lone node. */
 async function tryPowerLoss(flaw: string) {
   const design = createPair(flaw);
-  const survey = await (surveyed ??= surveyDesign(createPair("none"), thisThread));
-  const item = listChecklist(design, survey, 1).find(({ id }) => id === "check-write 2");
+  const profile = await (profiled ??= profileDesign(createPair("none"), thisThread));
+  const item = listChecklist(design, profile, 1).find(({ id }) => id === "check-write 2");
   const lone: boolean[] = [];
   const tried = await tryAloneFirst(drawPlan(item.scenario, design.id, item.seed), item.onOneNode, (plan) => {
     lone.push(plan.cluster.isLone === true);

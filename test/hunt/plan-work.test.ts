@@ -3,7 +3,7 @@ import { countWork } from "../../hunt/plan-work.ts";
 import type { Fault } from "../../runs/faults/fault.ts";
 import type { ClientStep, Plan } from "../../runs/plans/plan.ts";
 import { ALL_NODES, SECOND } from "../../scenarios/kit.ts";
-import { PRIMARY, strike } from "../../scenarios/schedules/schedule.ts";
+import { PRIMARY, inject } from "../../scenarios/schedules/schedule.ts";
 
 const TRAFFIC = { requestsOverlap: false, eventsOfStart: 60, eventsPerIdleSecond: 50, eventsPerOperation: 10 };
 const NODES = 3;
@@ -15,7 +15,7 @@ function workOf(steps: ClientStep[], faults: Plan["faults"] = []): number {
 
 test("each node that a fault restarts costs as much as its first start, and other faults cost nothing", () => {
   const start = workOf([]) / NODES;
-  const costOf = (fault: Fault, on = ALL_NODES) => workOf([], [strike(0, 1, on, fault)]) - workOf([]);
+  const costOf = (fault: Fault, on = ALL_NODES) => workOf([], [inject(0, 1, on, fault)]) - workOf([]);
   expect(costOf({ kind: "power-loss" })).toBe(NODES * start);
   expect(costOf({ kind: "kill" }, PRIMARY)).toBe(start);
   expect(costOf({ kind: "pause" })).toBe(0);

@@ -158,7 +158,7 @@ describe("a case whose faults wait for a message that is gone", () => {
     await expect(assertCases(writeCase("exact", repaired), { variants: 0 })).rejects.toThrow("is undecided");
   });
 
-  test("needs no search for a fault that did not strike when the case was saved", async () => {
+  test("needs no search for a fault that did not hit when the case was saved", async () => {
     const plan = { ...repaired, faults: [...outdated.faults, ...released.plan.faults.slice(0, 1)] };
     const idleFaults = [...outdated.faults.keys()];
     expect(await assertCases(writeCase("idle", plan, { idleFaults }), { variants: 1 })).toMatchObject([
@@ -174,7 +174,7 @@ test("a case that a checker cannot decide stays undecided, although its variant 
   const run = runOnThisThread(design);
   const exact = { ...(await run(plan)), verdict: "unknown" } as const;
   const subject = { source: "case.json", plan };
-  const here = { run, workers: 1, surveyDesign: () => Promise.resolve(undefined), isTimeUp: () => false };
+  const here = { run, workers: 1, profileDesign: () => Promise.resolve(undefined), isTimeUp: () => false };
   const { attempt } = await retestCase({ ...subject, ...here, design, exact, variants: 1 });
   expect(problemsOfCase(subject, attempt?.run ?? exact)).not.toEqual([]);
 });

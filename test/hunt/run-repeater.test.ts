@@ -26,7 +26,7 @@ test("without an interruption, a run is really repeated", async () => {
   expect((await repeat(() => undefined)).second.fingerprint).not.toBe("first");
 });
 
-test("an interruption ends the second run, and the first still tells which faults have struck", async () => {
+test("an interruption ends the second run, and the first still tells which faults have hit", async () => {
   const { first, second } = await repeat((user) => user.abort());
   expect(second.fingerprint).toBe("first");
   expect(listIdleFaults(plan, first).length).toBeLessThan(plan.faults.length);

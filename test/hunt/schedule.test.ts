@@ -10,33 +10,43 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../scenarios/catalogue.ts";
 import { topologies } from "../../topologies/families.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
-import { fitToSurvey } from "../../scenarios/fitted.ts";
-import { huntSchedule } from "../../hunt/schedule.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
+import { fitToProfile } from "../../scenarios/fitted.ts";
+import { huntSchedule, type HuntSchedule } from "../../hunt/schedule.ts";
 import { completeTopology } from "../../topologies/definition/design.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { runOn } from "../runs/support/scripted.ts";
 
+const TINY = ["broken-procedures", "overlapping-faults"];
+
 async function scheduleOf(design: Topology) {
-  const survey = await surveyDesign(design, { drain: new NodeDrain() });
-  return { survey, ...huntSchedule(design, survey) };
+  const profile = await profileDesign(design, { drain: new NodeDrain() });
+  return { profile, ...huntSchedule(design, profile) };
+}
+
+/** Tiny runs come between the others, and cost a fraction of those, so they do not count. */
+function listFullRuns(runAt: HuntSchedule["runAt"], count: number) {
+  const all = Array.from({ length: 10 * count }, (_, index) => runAt(index, 1));
+  return all.filter(({ scenario }) => !TINY.includes(scenario.name)).slice(0, count);
 }
 
 test("a chain has no failover and no shared disk, and soon runs every scenario that fits it", async () => {
-  const { survey, tried, untried, runAt } = await scheduleOf(completeTopology(chain));
-  expect(survey).toMatchObject({ takeover: undefined, movesPrimary: false, opensEngine: true });
+  const { profile, tried, untried, runAt } = await scheduleOf(completeTopology(chain));
+  expect(profile).toMatchObject({ takeover: undefined, movesPrimary: false, opensEngine: true });
   expect(tried.map(({ name }) => name)).not.toContain("compaction-race");
   expect(untried).toContainEqual({ scenario: "bank", reason: "not-possible" });
   expect(untried).toContainEqual({ scenario: "stopped-clock", reason: "beyond-model" });
-  const runs = Array.from({ length: 200 }, (_, index) => runAt(index, 1));
-  expect(new Set(runs.map(({ scenario }) => scenario))).toEqual(new Set(tried));
+  const runs = listFullRuns(runAt, 200);
+  expect(new Set(runs.map(({ scenario }) => scenario))).toEqual(
+    new Set(tried.filter(({ name }) => !TINY.includes(name))),
+  );
   expect(runs.flatMap(({ scenario, seed }) => planProblems(drawPlan(scenario, "chain", seed)))).toEqual([]);
 });
 
 test("repeated failovers lose a write if Kafka truncates to its high watermark, and none after the repair", async () => {
   const design = completeTopology(kafka("high-watermark"));
-  const { survey, runAt } = await scheduleOf(design);
-  expect(survey.rare).toContainEqual({ event: "epoch-began" });
+  const { profile, runAt } = await scheduleOf(design);
+  expect(profile.rare).toContainEqual({ event: "epoch-began" });
   for (let seed = 1; seed <= 50; seed++) {
     const plan = drawPlan(runAt(0, seed).scenario, design.id, seed);
     if (!(await runOn(design, plan)).findings.some(({ kind }) => kind === "lost-write")) continue;
@@ -47,20 +57,20 @@ test("repeated failovers lose a write if Kafka truncates to its high watermark, 
 
 test("an operator's failover sets the pace, and the page draws the same plan as the hunt", async () => {
   const topology = "wal-stream:semi";
-  const { survey, runAt } = await scheduleOf(topologies.get(topology));
-  expect(survey.movesPrimary).toBe(true);
+  const { profile, runAt } = await scheduleOf(topologies.get(topology));
+  expect(profile.movesPrimary).toBe(true);
   const inPage = await planOf({ scenario: "repeated-failovers", topology, seed: 7 }, new NodeDrain());
   expect(inPage).toEqual(drawPlan(runAt(0, 7).scenario, topology, 7));
 });
 
-test("one node is mostly tested for its storage, at the calls that the survey saw", async () => {
-  const { survey, runAt } = await scheduleOf(completeTopology(smallStore));
+test("one node is mostly tested for its storage, at the calls that the profile saw", async () => {
+  const { profile, runAt } = await scheduleOf(completeTopology(smallStore));
   const names = Array.from({ length: 100 }, (_, index) => runAt(index, 1).scenario.name);
   expect(names.filter((name) => name === "storage-faults").length).toBeGreaterThan(50);
   expect(names).not.toContain("interrupted-reactions");
-  expect(survey.storage.writesUntilCleanup).toBe(13);
-  expect(survey.storage.working).toContainEqual({ call: "pwrite", file: ".log", count: survey.storage.writes });
-  expect(survey.storage.recovering).toContainEqual({ call: "pread", path: "/MANIFEST", count: 1 });
+  expect(profile.storage.writesUntilCleanup).toBe(13);
+  expect(profile.storage.working).toContainEqual({ call: "pwrite", file: ".log", count: profile.storage.writes });
+  expect(profile.storage.recovering).toContainEqual({ call: "pread", path: "/MANIFEST", count: 1 });
 });
 
 test.each([
@@ -76,7 +86,7 @@ test.each([
 test("operations compete in about half of the runs besides the chains of a design without a leader, and in none with one", async () => {
   const shareOf = async (design: Topology) => {
     const { runAt } = await scheduleOf(design);
-    const names = Array.from({ length: 120 }, (_, index) => runAt(index, 1).scenario.name);
+    const names = listFullRuns(runAt, 120).map(({ scenario }) => scenario.name);
     return names.filter((name) => name === "competing-operations").length;
   };
   expect(await shareOf(completeTopology(quorum))).toBeGreaterThan(40);
@@ -104,9 +114,9 @@ test.each([
 
 test("scenarios for clusters draw valid plans for a single node too", async () => {
   const design = completeTopology(smallStore);
-  const { survey } = await scheduleOf(design);
+  const { profile } = await scheduleOf(design);
   for (const name of ["competing-operations", "operator-actions", "dense-faults"]) {
-    const scenario = fitToSurvey(scenarios.get(name), design, survey);
+    const scenario = fitToProfile(scenarios.get(name), design, profile);
     const plans = Array.from({ length: 60 }, (_, seed) => drawPlan(scenario, design.id, seed));
     expect(plans.flatMap((plan) => planProblems(plan))).toEqual([]);
   }

@@ -20,8 +20,8 @@ import { readSuiteReport } from "../../report/suite-report.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { findOpenRows } from "../../runs/results/ledger.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
-import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
+import { faultFreePlan } from "../../scenarios/profile/profile-plan.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { designOf, SAVE, storeSource } from "../programs/node/hosted/support.ts";
 import { folderWith } from "../programs/node/support/programs.ts";
@@ -29,16 +29,16 @@ import { pattern, saying } from "../support/saying.ts";
 
 const createStore = (save = SAVE.synchronous) => checkedTopology("store", designOf(storeSource({ save })));
 const runSerial: ReturnType<typeof runOnThisThread> = (...given) => runOnThisThread(createStore())(...given);
-let surveyed: ReturnType<typeof runSerial> | undefined;
-const surveySerial = () => (surveyed ??= runSerial(calmPlan(createStore()), undefined, { surveys: "basic" }));
+let profiled: ReturnType<typeof runSerial> | undefined;
+const profileSerial = () => (profiled ??= runSerial(faultFreePlan(createStore()), undefined, { profiles: "basic" }));
 
 let crashed: ReturnType<typeof runSerial> | undefined;
 
 /** If only the order of the runs matters, one real run with a kill and a power loss stands for all. */
 async function runAlike({ seed }: Plan) {
-  crashed ??= surveySerial().then(({ survey }) => {
+  crashed ??= profileSerial().then(({ profile }) => {
     const design = createStore();
-    const { items = [] } = huntSchedule(design, survey).planChecklist(1) ?? {};
+    const { items = [] } = huntSchedule(design, profile).planChecklist(1) ?? {};
     const [item] = items.filter(({ kind }) => kind === "check-recovery");
     return runSerial(drawPlan(item.scenario, design.id, item.seed));
   });
@@ -56,7 +56,7 @@ function hunt(runs: number, run: PlanRunner = runSerial, workers = 1, more: Part
     workers,
     search: { runs, seconds: Infinity },
     shrinking: { runs: 0, seconds: Infinity },
-    run: (plan, _, options) => (options?.surveys ? surveySerial() : run(plan)),
+    run: (plan, _, options) => (options?.profiles ? profileSerial() : run(plan)),
     ...more,
   });
 }
@@ -68,10 +68,10 @@ test(
   { tags: ["long"] },
   async () => {
     const [serial, overlapping] = [createStore(), createStore(SAVE.asynchronous)];
-    const surveys = [(await surveySerial()).survey, await surveyDesign(overlapping, thisThread)];
-    expect(surveys.map((survey) => survey?.traffic?.requestsOverlap)).toEqual([undefined, true]);
+    const profiles = [(await profileSerial()).profile, await profileDesign(overlapping, thisThread)];
+    expect(profiles.map((profile) => profile?.traffic?.requestsOverlap)).toEqual([undefined, true]);
     const [ofSerial, ofOverlapping] = [serial, overlapping].map((design, place) => {
-      const { runAt } = huntSchedule(design, surveys[place]);
+      const { runAt } = huntSchedule(design, profiles[place]);
       const runs = Array.from({ length: 120 }, (_, index) => runAt(index, 1));
       return runs.flatMap(({ scenario, kind }) => (kind === undefined ? scenario.name : [])).slice(0, 6);
     });
@@ -82,10 +82,10 @@ test(
 );
 
 test("parts with different first seeds try each item once, and those with the same seed share no random run", async () => {
-  const [design, { survey }] = [createStore(), await surveySerial()];
-  const parts = [1, 2, 3].map((index) => huntSchedule(design, survey, { shard: { index, of: 3 } }));
+  const [design, { profile }] = [createStore(), await profileSerial()];
+  const parts = [1, 2, 3].map((index) => huntSchedule(design, profile, { shard: { index, of: 3 } }));
   const ids = parts.flatMap((part, place) => part.planChecklist(100 * place).items.map(({ id }) => id));
-  const whole = huntSchedule(design, survey).planChecklist(7).items;
+  const whole = huntSchedule(design, profile).planChecklist(7).items;
   expect(new Set(ids).size).toBe(ids.length);
   expect(ids.toSorted()).toEqual(whole.map(({ id }) => id).toSorted());
   const runs = parts.flatMap(({ runAt }) => Array.from({ length: 60 }, (_, index) => runAt(index, 1)));
@@ -95,24 +95,24 @@ test("parts with different first seeds try each item once, and those with the sa
 });
 
 test("after a change of the server, each basic kind comes first, and then the items that were tried longest ago", async () => {
-  const [design, { survey }] = [createStore(), await surveySerial()];
-  const listed = huntSchedule(design, survey).planChecklist(1).items.toReversed();
+  const [design, { profile }] = [createStore(), await profileSerial()];
+  const listed = huntSchedule(design, profile).planChecklist(1).items.toReversed();
   const ids = listed.map(({ id }) => id);
   const basic = keepFirstOfKinds(listed.filter(({ isBasic }) => isBasic)).map(({ id }) => id);
   const items = Object.fromEntries(ids.map((id, place) => [id, { run: place + 1, result: "passed" }]));
-  const { runAt } = huntSchedule(design, survey, { earlier: forgetResults({ ...NEW_HUNT, runs: ids.length, items }) });
+  const { runAt } = huntSchedule(design, profile, { earlier: forgetResults({ ...NEW_HUNT, runs: ids.length, items }) });
   const tried = Array.from({ length: 30 }, (_, index) => runAt(index, 1)).flatMap(({ id }) => id ?? []);
   expect(tried.length).toBeGreaterThan(basic.length + 3);
   expect(tried).toEqual([...new Set([...basic, ...ids])].slice(0, tried.length));
 });
 
 test("short hunts with new seeds reach every item", async () => {
-  const [design, { survey }] = [createStore(), await surveySerial()];
-  const items = huntSchedule(design, survey).planChecklist(1)?.items ?? [];
+  const [design, { profile }] = [createStore(), await profileSerial()];
+  const items = huntSchedule(design, profile).planChecklist(1)?.items ?? [];
   expect(items.length).toBeGreaterThan(4);
   const firsts = Array.from({ length: 2 * items.length }, (_, seed) => drawItems(items, seed).slice(0, 4));
   expect(new Set(firsts.flat())).toEqual(new Set(items));
-  const [one, other] = [1, 777].map((seed) => huntSchedule(design, survey).runAt(2, seed).id);
+  const [one, other] = [1, 777].map((seed) => huntSchedule(design, profile).runAt(2, seed).id);
   expect(one).not.toBe(other);
 });
 
@@ -205,7 +205,7 @@ test("JUnit and GitHub's summary say that a hunt has ended within its checklist"
 test("the suggested number of runs reaches the last item, with any number of workers", async () => {
   const { checklist } = await hunt(1);
   // Only the order of the runs matters here, so one real result stands for all.
-  const result = await runSerial(calmPlan(createStore()));
+  const result = await runSerial(faultFreePlan(createStore()));
   const run: PlanRunner = ({ seed }) => Promise.resolve({ ...result, seed });
   expect(sumChecklist((await hunt(checklist.runsNeeded - 1, run)).checklist).notReached).toBe(1);
   const whole = await hunt(checklist.runsNeeded, run);
@@ -214,7 +214,7 @@ test("the suggested number of runs reaches the last item, with any number of wor
   expect(huntJson(await hunt(checklist.runsNeeded, run, 3), "en")).toBe(huntJson(whole, "en"));
 });
 
-test("an item whose fault never strikes is tried, but has not passed", async () => {
+test("an item whose fault never hits is tried, but has not passed", async () => {
   const trigger = { step: { call: "link", edge: "begins" }, nth: 1 } as const;
   const { checklist } = await hunt(1, (plan) =>
     runSerial({ ...plan, faults: [...plan.faults, { ...plan.faults[0], trigger }] }),

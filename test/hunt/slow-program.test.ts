@@ -12,8 +12,8 @@ import { wasiDesign } from "../../programs/server/maelstrom/index.ts";
 import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { scenarios as catalogue } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
-import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
+import { faultFreePlan } from "../../scenarios/profile/profile-plan.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { bundled, faultline } from "../cli/support/faultline.ts";
 import { assemble, storeSource, WRITE_TABLE, type StoreParts } from "../programs/wasi/programs.ts";
@@ -65,11 +65,11 @@ async function huntStore(parts: StoreParts, runs: number) {
 }
 
 test(
-  "a slow program is surveyed once, and after its checklist it is told how long to hunt",
+  "a slow program is profiled once, and after its checklist it is told how long to hunt",
   { tags: ["long"] },
   async () => {
     const { outcome, totals, firstControls } = await huntStore({}, 3);
-    // The surveys of the storage, the phases and the traffic, and the first run with its repetition and its control.
+    // The profiles of the storage, the phases and the traffic, and the first run with its repetition and its control.
     expect(totals[0]).toBe(6);
     expect(firstControls).toContainEqual(expect.objectContaining({ name: "lost-write" }));
     const afterChecklist = {
@@ -94,7 +94,7 @@ test.each([
   ["never compacts", {}, 5],
   ["writes no file", { save: "" }, 6],
 ])(
-  "a slow program that %s gets the same survey of its storage as a quick one, with fewer starts",
+  "a slow program that %s gets the same profile of its storage as a quick one, with fewer starts",
   async (_, parts, wanted) => {
     const slow = createSlowStore(parts);
     let starts = 0;
@@ -108,12 +108,15 @@ test.each([
       return Object.assign(run, { startNode });
     };
     const design = { ...slow, wasiProgram: { ...slow.wasiProgram, open } };
-    const { survey } = await runOnThisThread(design)(calmPlan(design), undefined, { surveys: "basic" });
+    const { profile } = await runOnThisThread(design)(faultFreePlan(design), undefined, { profiles: "basic" });
     expect(starts).toBe(wanted);
-    expect(survey.usual.some((step) => "message" in step)).toBe(true);
-    expect(survey.rare).toContainEqual({ call: "pread", edge: "ends" });
-    const quick = await surveyDesign({ ...slow, wasiProgram: { ...slow.wasiProgram, interleaves: false } }, thisThread);
-    expect(survey.storage).toEqual(quick.storage);
+    expect(profile.usual.some((step) => "message" in step)).toBe(true);
+    expect(profile.rare).toContainEqual({ call: "pread", edge: "ends" });
+    const quick = await profileDesign(
+      { ...slow, wasiProgram: { ...slow.wasiProgram, interleaves: false } },
+      thisThread,
+    );
+    expect(profile.storage).toEqual(quick.storage);
   },
 );
 

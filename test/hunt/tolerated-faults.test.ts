@@ -6,14 +6,14 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import { simulatePlan } from "../../runs/simulate-plan.ts";
 import { topologies } from "../../topologies/families.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 
 /** A default hunt makes more runs than this, even of the slowest design. */
 const RUNS = 200;
 
-test.each([...topologies])("a hunt strikes %s with every kind of fault that it tolerates", async (id, design) => {
+test.each([...topologies])("a hunt hits %s with every kind of fault that it tolerates", async (id, design) => {
   const options = { drain: new NodeDrain(), answersOnly: true };
-  const schedule = huntSchedule(design, await surveyDesign(design, options));
+  const schedule = huntSchedule(design, await profileDesign(design, options));
   const plans = Array.from({ length: RUNS }, (_, index) => {
     const { scenario, seed } = schedule.runAt(index, 1);
     return drawPlan(scenario, id, seed);
@@ -21,17 +21,17 @@ test.each([...topologies])("a hunt strikes %s with every kind of fault that it t
   const missing = new Set(design.faultModel.within.keys());
   const countMissing = ({ faults }: Plan): number =>
     [...missing].filter((kind) => faults.some(({ fault }) => fault.kind === kind)).length;
-  // To save time, run only the plans with the most kinds that have not struck yet.
+  // To save time, run only the plans with the most kinds that have not hit yet.
   for (;;) {
     const plan = plans.sort((a, b) => countMissing(b) - countMissing(a)).shift();
     if (plan === undefined || countMissing(plan) === 0) break;
     const { faults } = await simulatePlan(design, plan, options, undefined);
     // A fault beyond the model excuses the design, so its run does not test the claim.
     if (faults.some(({ beyond }) => beyond)) continue;
-    for (const { planned, fate, strike } of faults) {
+    for (const { planned, fate, injection } of faults) {
       const { kind } = planned.fault;
-      // The careful shared disk tolerates lost locks by taking none, so that fault strikes it without any effect.
-      if (kind === "lost-locks" ? strike !== undefined : fate === "fired") missing.delete(kind);
+      // The careful shared disk tolerates lost locks by taking none, so that fault hits it without any effect.
+      if (kind === "lost-locks" ? injection !== undefined : fate === "fired") missing.delete(kind);
     }
   }
   expect([...missing]).toEqual([]);

@@ -189,7 +189,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       command(`run ${file("later.mjs", "export default { plan: async () => ({}) };")} --design ${broken}`),
       saying("scenario-promise"),
     ],
-    ["a fault that cannot strike", command(`run ${missing} --design ${broken} ${ONE}`), NO_KILL],
+    ["a fault that cannot be injected", command(`run ${missing} --design ${broken} ${ONE}`), NO_KILL],
     [MILLISECONDS, command(`run ${early} ${ONE}`), BLIND],
   ],
   tune: [
@@ -225,7 +225,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     [AS_INTENDED, command(replay), LOSS],
     ["a misspelt option", command(replay.replace("--design", "--dsign")), suggesting("--design")],
     ["another spelling of the path", command(replay.replace(broken, relative(".", broken))), LOSS],
-    ["a fault that cannot strike", command(replay.replace(killing, missing)), NO_KILL],
+    ["a fault that cannot be injected", command(replay.replace(killing, missing)), NO_KILL],
     [MILLISECONDS, command(`replay ${early} --seed 1`), BLIND],
     [
       "a fault beyond the fault model",
@@ -243,7 +243,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       saying("merge-shard-twice", { shard: "1/2" }),
     ],
     [
-      "a fault that cannot strike",
+      "a fault that cannot be injected",
       command(...shards(run.replace(killing, missing), "c"), `merge ${at("c1")} ${at("c2")}`),
       NO_KILL,
     ],
@@ -364,7 +364,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
     ],
     ["a missing await", unawaited(() => testing.assertHolds(kills(), { design, ...SMALL })), STILL_RUNNING],
     [
-      "a fault that cannot strike",
+      "a fault that cannot be injected",
       () => testing.assertHolds(kills({ on: "coordinator" }), { design, ...SMALL }),
       NO_KILL,
     ],
@@ -392,7 +392,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       /await it before you read 'verdict'/,
     ],
     [
-      "a fault that cannot strike",
+      "a fault that cannot be injected",
       async () => demand(await testing.runPlan({ ...planOf(kills({ on: "coordinator" })) }), "holds"),
       NO_KILL,
     ],
@@ -411,7 +411,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       STILL_RUNNING,
     ],
     [
-      "a fault that cannot strike",
+      "a fault that cannot be injected",
       () => property(testing.planArbitrary(kills({ on: "coordinator" }), design)),
       /Property failed/,
     ],
@@ -483,7 +483,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       /saved|wait/,
     ],
     [
-      "a workload that no crash can strike",
+      "a workload that no crash can hit",
       () => crash.crashTest({ workload: ({ saved }) => saved("one"), check: () => "one" }),
       /./,
     ],
@@ -513,7 +513,7 @@ const WAYS: Readonly<Record<string, readonly (readonly [slip: string, Attempt, s
       () => node.simulate(server(), (sim) => void sim.randomFaults({ duration: 1_000 })),
       /await sim\.randomFaults/,
     ],
-    ["a fault that cannot strike", () => node.simulate(server(), (sim) => survivesPowerLoss(sim, "bd")), /bd/],
+    ["a fault that cannot be injected", () => node.simulate(server(), (sim) => survivesPowerLoss(sim, "bd")), /bd/],
   ],
 };
 

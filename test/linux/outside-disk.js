@@ -1,4 +1,4 @@
-/** Runs a store that has its data, or only its log, in a root folder, where no fault strikes. */
+/** Runs a store that has its data, or only its log, in a root folder, where no fault hits. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { check } from "../package/tools.js";

@@ -10,7 +10,7 @@ import { check } from "../package/tools.js";
 import { run } from "../support/run.js";
 import { UNDECIDED } from "./project.js";
 
-const PATIENCE_SECONDS = 300;
+const TIMEOUT_SECONDS = 300;
 
 /** @param {import("./project.js").Project} project */
 export async function checkSeal(project) {
@@ -88,6 +88,6 @@ function listProcesses({ cache }) {
 
 /** @param {() => boolean} holds */
 async function waitUntil(holds) {
-  for (let tries = 0; tries < 20 * PATIENCE_SECONDS && !holds(); tries++) await setTimeout(50);
+  for (let tries = 0; tries < 20 * TIMEOUT_SECONDS && !holds(); tries++) await setTimeout(50);
   return holds();
 }

@@ -6,7 +6,7 @@ import type { Network } from "./network.ts";
 const KEYS = ["shared", "three-nodes", "two-nodes", "one-node"];
 
 /**
- * Follows the usual course of the simulated scenarios: one replica drops out, then the other, then the primary, and the replicas
+ * Follows the default schedule of the simulated scenarios: one replica drops out, then the other, then the primary, and the replicas
  * return without it. Each step waits for the one before, and none for a time.
  *
  * @returns the history
@@ -17,8 +17,8 @@ export async function losePrimary(cluster: Cluster, network: Network, fault: "pa
   const replicas = NODES.filter((node) => node !== primary) as [number, number];
   let away: readonly number[] = [];
 
-  /** Lets the fault strike these nodes, and then ends it for the others. */
-  async function strike(...nodes: number[]): Promise<void> {
+  /** Lets the fault hit these nodes, and then ends it for the others. */
+  async function inject(...nodes: number[]): Promise<void> {
     if (fault === "partition") return network.isolate(...nodes);
     for (const node of nodes) {
       network.ports.delete(node);
@@ -41,11 +41,11 @@ export async function losePrimary(cluster: Cluster, network: Network, fault: "pa
       if ((await cluster.read(node, "three-nodes", false)) === null) throw new Error("it lags");
     });
   }
-  await strike(replicas[0]);
+  await inject(replicas[0]);
   await writeAndRead(primary, ["shared", "two-nodes"]);
-  await strike(...replicas);
+  await inject(...replicas);
   await writeAndRead(primary, ["one-node"], { alone: true });
-  await strike(primary);
+  await inject(primary);
   const successor = await cluster.failOver(replicas);
   await writeAndRead(successor, ["shared"]);
 

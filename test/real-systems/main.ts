@@ -19,7 +19,7 @@ import { Network } from "./network.ts";
 const HISTORIES = "out/real-systems";
 /** Milliseconds after which a cell is taken to hang. */
 const TIMEOUT = 600_000;
-/** These seeds of the model have the course of `losePrimary`. The next ones wait for timers, and let replicas return late. */
+/** These seeds of the model have the schedule of `losePrimary`. The next ones wait for timers, and let replicas return late. */
 const SEEDS = 2;
 
 /**

@@ -34,7 +34,7 @@ test("the cause lies where the share of failing futures rises, and is narrowed d
     findCause(plan, {
       from: 0,
       to: 100_000,
-      strikes: [40_000],
+      injections: [40_000],
       futures: 4,
       countFailing: (groups) =>
         Promise.resolve(groups.map((plans) => plans.filter(({ branch }) => (branch?.at ?? 0) >= failsFrom).length)),
@@ -52,7 +52,7 @@ test("shares that differ by chance show no cause", async () => {
   const search = (futures: number, failing: (moment: number) => number) => {
     let moment = 0;
     const countFailing = (groups: readonly unknown[]) => Promise.resolve(groups.map(() => failing(moment++)));
-    return findCause(plan, { from: 0, to: 100_000, strikes: [], futures, countFailing });
+    return findCause(plan, { from: 0, to: 100_000, injections: [], futures, countFailing });
   };
   // Half of 20 futures fail wherever chance decides, give or take three or four.
   expect((await search(20, (moment) => (moment % 2 === 0 ? 7 : 14))).turn).toBeUndefined();
@@ -66,7 +66,7 @@ test("a search that is stopped keeps the moments that it has finished", async ()
   const { curve, turn, cutShort } = await findCause(plan, {
     from: 0,
     to: 1_100,
-    strikes: [],
+    injections: [],
     futures: 10,
     countFailing,
   });

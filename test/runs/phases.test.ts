@@ -22,7 +22,7 @@ async function runWith(faults: FaultDraft[], rest?: PlanDraft) {
 
 const KILL: FaultDraft = { fault: "kill", at: 2 * SECOND, lasts: SECOND };
 
-test("a fault that is due after the clients' last step strikes, and lasts as long as planned", async () => {
+test("a fault that is due after the clients' last step hits, and lasts as long as planned", async () => {
   expect(await runWith([KILL])).toEqual({ verdict: "holds", fired: [true], healedInSecond: 3 });
 });
 

@@ -16,7 +16,7 @@ import {
   write,
   type Script,
 } from "./support/scripted.ts";
-import { planned } from "./support/struck-cluster.ts";
+import { planned } from "./support/faulty-cluster.ts";
 import { PROBE_KEY } from "../../runs/plans/workload-table.ts";
 
 const NONSENSE = answered("nonsense");
@@ -100,7 +100,7 @@ describe("a fault beyond the model that is reported and destroys nothing", () =>
     [{ kind: "sync-failure", mode: "stays-dirty", perMillion: 1_000_000 }, "violated"],
     [{ kind: "sync-failure", mode: "marked-clean", perMillion: 1_000_000 }, "holds"],
     [{ kind: "lying-sync", perMillion: 1_000_000 }, "holds"],
-    // This one strikes no call, so it destroys nothing either.
+    // This one hits no call, so it destroys nothing either.
     [{ kind: "lying-sync", perMillion: 0 }, "violated"],
   ])("excuses no lost write, unlike one that destroys data: %o", async (fault, expected) => {
     const syncing: Script = async (operation, node) => {
@@ -125,7 +125,7 @@ describe("a fault beyond the model that is reported and destroys nothing", () =>
     expect(await judged(refusing, { unbounded: true, faults, limit: 3 * SECOND })).toMatchObject({ kinds });
   });
 
-  test("strikes again when the run is repeated without the other faults", async () => {
+  test("hits again when the run is repeated without the other faults", async () => {
     const both: Script = (operation, node) => (operation.op === "read" ? confusedByClock : forgetful)(operation, node);
     const { report } = await judged(both, { unbounded: true, faults: [reset, skew] });
     expect(report.shownBy).toMatchObject({ unbounded: true, faults: [reset] });
@@ -315,7 +315,7 @@ test("a fault that waits for a change ignores every kind of read", async () => {
   expect(await fates(busy)).toEqual(["fired"]);
 });
 
-test("a client gives up after its own patience", async () => {
+test("a client gives up after its own timeout", async () => {
   const silent: Script = () => new Promise(() => undefined);
   const timeout = SECOND / 50;
   const plan = planOf([{ ...clientDoing("client", [read("k")]), patience: timeout }]);

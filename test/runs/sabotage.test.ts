@@ -11,8 +11,8 @@ import { definitionOfOperation, nameOfOperation, PLANNED_NAMES } from "../../run
 import type { Plan, WorkloadKind } from "../../runs/plans/plan.ts";
 import { WORKLOADS } from "../../runs/plans/workload-table.ts";
 import { topologyNamed } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
-import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
+import { faultFreePlan } from "../../scenarios/profile/profile-plan.ts";
 import { isReadOnly } from "../../topologies/operations/operation.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
 import { BUILT_IN_MACHINE, READY_MADE } from "./support/machines.ts";
@@ -56,7 +56,7 @@ const schedules = new Map<string, HuntSchedule>();
 async function* plansOf(subject: Subject, op?: string): AsyncGenerator<Plan> {
   const design = journaled(subject);
   if (!schedules.has(subject.name))
-    schedules.set(subject.name, huntSchedule(design, await surveyDesign(design, thisThread)));
+    schedules.set(subject.name, huntSchedule(design, await profileDesign(design, thisThread)));
   for (let index = 0; index < HUNTED; index++) {
     const { scenario, seed } = schedules.get(subject.name).runAt(index, 1);
     const plan = drawPlan(scenario, design.id, seed);
@@ -115,15 +115,15 @@ describe("a node that never returns", () => {
     "object-store:writer",
   ])("breaks a promise of %s, although other nodes may serve", async (id) => {
     const built = topologyNamed(id);
-    const calm = calmPlan(built);
-    const { nodes } = built.place(calm.cluster);
+    const faultFree = faultFreePlan(built);
+    const { nodes } = built.place(faultFree.cluster);
     const design = { ...built, cores: (...given) => [[...new Set(built.cores(...given).flat())]] } satisfies Topology;
     const on = { role: "node", choice: nodes.length - 1 } as const;
     const kill: PlannedFault = { fault: { kind: "kill" }, on, at: 0, lasts: 100 * MILLISECOND, duringWrite: false };
-    const plan = { ...calm, faults: [kill], healing: { after: SECOND, core: 0 }, limit: 300 * SECOND };
+    const plan = { ...faultFree, faults: [kill], healing: { after: SECOND, core: 0 }, limit: 300 * SECOND };
     const { faults, verdict } = await runQuickly(design, plan);
     expect(verdict).toBe("holds");
-    const { findings } = await runQuickly(neverReturning(design, faults[0].strike.hosts[0]), plan);
+    const { findings } = await runQuickly(neverReturning(design, faults[0].injection.hosts[0]), plan);
     expect(findings.map(({ kind }) => kind)).toContainEqual(expect.stringMatching(/^no-(recovery|convergence)$/));
   });
 });

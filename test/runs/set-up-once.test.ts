@@ -18,7 +18,7 @@ import type { Plan } from "../../runs/plans/plan.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import type { Finding, Scenario } from "../../runs/scenario.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { calmPlan } from "../../scenarios/survey/survey-plan.ts";
+import { faultFreePlan } from "../../scenarios/profile/profile-plan.ts";
 import { folderWith } from "../programs/node/support/programs.ts";
 import { ADAPTER, createProgram } from "../programs/server/adapter/fake-server.ts";
 
@@ -59,7 +59,7 @@ function createServer(start: (start: Start) => Promise<void>, adapter: Partial<S
   };
   const design = checkedTopology("fake", designOfServer({ ...plain, libraries: {}, open }, { ...ADAPTER, ...adapter }));
   const run = (changes: Partial<Plan> = {}) =>
-    runPlanOn(design, { ...calmPlan(design), ...changes }, { drain: new NodeDrain() });
+    runPlanOn(design, { ...faultFreePlan(design), ...changes }, { drain: new NodeDrain() });
   return { design, starts, run };
 }
 
@@ -143,7 +143,7 @@ test("a crash on prepared disks that only some runs have is a finding, whose cas
   const report = await run();
   const finding = report.findings[0] as Finding;
   expect(finding.kind).toBe("node-crashed");
-  const saved = toCase({ design, designWord: "fake", plan: calmPlan(design), report, finding });
+  const saved = toCase({ design, designWord: "fake", plan: faultFreePlan(design), report, finding });
   expect(saved.plan.preparedDisks).toBe("always");
 });
 
@@ -164,7 +164,7 @@ test("a short hunt of a costly cluster counts its whole checklist", async () => 
   expect(outcome.checklist?.kinds.map(({ kind }) => kind)).toContain("check-first-start");
 });
 
-test("most plans may begin from prepared disks, but none that strikes the first start", () => {
+test("most plans may begin from prepared disks, but none that hits the first start", () => {
   const { design } = createServer(costlyFirstStart);
   const register = scenarios.get("register") as Scenario;
   const countPrepared = (scenario: Scenario): number =>

@@ -16,8 +16,8 @@ import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../runs/run.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { hasNoLeader } from "../../scenarios/competing-operations/scenario.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
-import { fitToSurvey } from "../../scenarios/fitted.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
+import { fitToProfile } from "../../scenarios/fitted.ts";
 import { RetainedTrace } from "../../sim/trace.ts";
 import type { Design } from "../../topologies/definition/design.ts";
 import { Condition, defineDesign, failed, MILLISECOND, nodeNames, SECOND } from "../../topologies/index.ts";
@@ -30,8 +30,8 @@ beforeAll(bundled);
 
 async function fit(given: Design) {
   const design = checkedTopology("store", given);
-  const survey = await surveyDesign(design, { drain: new NodeDrain() });
-  const scenario = fitToSurvey(scenarios.get("competing-operations"), design, survey);
+  const profile = await profileDesign(design, { drain: new NodeDrain() });
+  const scenario = fitToProfile(scenarios.get("competing-operations"), design, profile);
   const draw = (seed: number) => parsePlan(drawPlan(scenario, design.id, seed));
   const run = async (seed: number) => {
     const [plan, trace] = [draw(seed), new RetainedTrace()];
@@ -42,7 +42,7 @@ async function fit(given: Design) {
     for (let seed = 1; seed <= count; seed++) runs.push(await run(seed));
     return runs;
   };
-  return { design, survey, draw, run, runSeeds };
+  return { design, profile, draw, run, runSeeds };
 }
 
 interface Request {
@@ -89,8 +89,8 @@ const twoPhases = defineDesign({
   },
 });
 
-/** Returns the course of each operation in a run of {@link twoPhases}. */
-function listCourses({ records }: RetainedTrace) {
+/** Returns the schedule of each operation in a run of {@link twoPhases}. */
+function listSchedules({ records }: RetainedTrace) {
   const own = records.filter(({ data }) => typeof data["id"] === "string");
   const starts = records.filter(({ data }) => data.kind === "node-ready");
   return own
@@ -104,61 +104,65 @@ function listCourses({ records }: RetainedTrace) {
     });
 }
 
-type Course = ReturnType<typeof listCourses>[number];
+type Schedule = ReturnType<typeof listSchedules>[number];
 
-const hostsOf = (arrivals: Course["first"]): string[] => [...new Set(arrivals.map(({ host }) => host))];
-const isUnderWay = ({ began, ended, gaveUp, restarted }: Course, time: number): boolean =>
+const hostsOf = (arrivals: Schedule["first"]): string[] => [...new Set(arrivals.map(({ host }) => host))];
+const isUnderWay = ({ began, ended, gaveUp, restarted }: Schedule, time: number): boolean =>
   began <= time && time < Math.min(ended, gaveUp, restarted);
-const areRivals = (a: Course, b: Course): boolean => a.key === b.key && a.host !== b.host && isUnderWay(a, b.began);
-const missesOneOf = (some: Course["first"], others: Course["first"]): boolean =>
+const areRivals = (a: Schedule, b: Schedule): boolean => a.key === b.key && a.host !== b.host && isUnderWay(a, b.began);
+const missesOneOf = (some: Schedule["first"], others: Schedule["first"]): boolean =>
   hostsOf(others).some((host) => !hostsOf(some).includes(host));
 
-const STATES: Record<string, (course: Course, all: Course[]) => boolean> = {
-  "two changes of a key overlap at different nodes": (course, all) =>
-    course.op === "write" && all.some((other) => other.op === "write" && areRivals(course, other)),
+const STATES: Record<string, (schedule: Schedule, all: Schedule[]) => boolean> = {
+  "two changes of a key overlap at different nodes": (schedule, all) =>
+    schedule.op === "write" && all.some((other) => other.op === "write" && areRivals(schedule, other)),
   "each phase of an operation reaches a node that the other misses": ({ first, second, ended }) =>
     ended < Infinity && missesOneOf(first, second) && missesOneOf(second, first),
   "a request arrives after its operation has given up": ({ first, second, gaveUp }) =>
     [...first, ...second].some(({ time }) => time > gaveUp),
   "a request arrives after its coordinator has restarted within the operation": ({ first, second, ended, restarted }) =>
     ended === Infinity && [...first, ...second].some(({ time }) => time > restarted),
-  "an acceptor that has heard two rivals restarts before their second phases": (course, all) =>
+  "an acceptor that has heard two rivals restarts before their second phases": (schedule, all) =>
     all.some(
       (other) =>
-        areRivals(course, other) &&
-        course.first.some(({ host, incarnation }) =>
-          [course, other].every(
+        areRivals(schedule, other) &&
+        schedule.first.some(({ host, incarnation }) =>
+          [schedule, other].every(
             ({ first, second }) =>
               first.some((each) => each.host === host && each.incarnation === incarnation) &&
               second.some((each) => each.host === host && each.incarnation > incarnation),
           ),
         ),
     ),
-  "a later operation meets a change that only its coordinator has": (course, all) =>
-    course.op === "write" &&
-    hostsOf(course.second).join() === course.host &&
-    all.some(({ key, host, began }) => key === course.key && host === course.host && began > course.second[0].time),
-  "reads at two nodes follow each other while a change is under way": (course, all) => {
-    const reads = all.filter(({ op, key, began }) => op === "read" && key === course.key && isUnderWay(course, began));
-    return course.op === "write" && reads.some((a) => reads.some((b) => a.host !== b.host && a.ended < b.began));
+  "a later operation meets a change that only its coordinator has": (schedule, all) =>
+    schedule.op === "write" &&
+    hostsOf(schedule.second).join() === schedule.host &&
+    all.some(
+      ({ key, host, began }) => key === schedule.key && host === schedule.host && began > schedule.second[0].time,
+    ),
+  "reads at two nodes follow each other while a change is under way": (schedule, all) => {
+    const reads = all.filter(
+      ({ op, key, began }) => op === "read" && key === schedule.key && isUnderWay(schedule, began),
+    );
+    return schedule.op === "write" && reads.some((a) => reads.some((b) => a.host !== b.host && a.ended < b.began));
   },
 };
 
 describe("the runs of a design with two phases", () => {
   let runs: Awaited<ReturnType<Awaited<ReturnType<typeof fit>>["runSeeds"]>>;
-  let courses: Course[][];
+  let schedules: Schedule[][];
   beforeAll(async () => {
     runs = await (await fit(twoPhases)).runSeeds(16);
-    courses = runs.map(({ trace }) => listCourses(trace));
+    schedules = runs.map(({ trace }) => listSchedules(trace));
   }, 120_000);
 
   test.each(Object.entries(STATES))("reach this state in a quarter of the seeds: %s", (_, isReached) => {
-    const arrivals = courses.filter((all) => all.some((course) => isReached(course, all)));
+    const arrivals = schedules.filter((all) => all.some((schedule) => isReached(schedule, all)));
     expect(arrivals.length).toBeGreaterThanOrEqual(runs.length / 4);
   });
 
   test("have three or five coordinators", () => {
-    expect(new Set(courses.map((all) => new Set(all.map(({ host }) => host)).size))).toEqual(new Set([3, 5]));
+    expect(new Set(schedules.map((all) => new Set(all.map(({ host }) => host)).size))).toEqual(new Set([3, 5]));
   });
 
   test("have crashes, stalls and wrong clocks", () => {
@@ -215,11 +219,11 @@ test("a compiled program without named messages gets fewer operations, at all it
 });
 
 test("the quorum store has no leader, and keeps its promises", async () => {
-  const { design, survey, runSeeds } = await fit(quorum);
-  expect(hasNoLeader(design, survey)).toBe(true);
-  expect(hasNoLeader(design, { ...survey, movesPrimary: true })).toBe(true);
-  expect(hasNoLeader(design, { ...survey, movesPrimary: true, rare: [{ event: "epoch-began" }] })).toBe(false);
-  expect(hasNoLeader({}, survey)).toBe(false);
+  const { design, profile, runSeeds } = await fit(quorum);
+  expect(hasNoLeader(design, profile)).toBe(true);
+  expect(hasNoLeader(design, { ...profile, movesPrimary: true })).toBe(true);
+  expect(hasNoLeader(design, { ...profile, movesPrimary: true, rare: [{ event: "epoch-began" }] })).toBe(false);
+  expect(hasNoLeader({}, profile)).toBe(false);
   expect(new Set((await runSeeds(6)).map(({ report }) => report.verdict))).toEqual(new Set(["holds"]));
 });
 

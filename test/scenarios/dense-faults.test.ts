@@ -11,7 +11,7 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { topologies } from "../../topologies/families.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/definition/design.ts";
 import { defineDesign, MILLISECOND, Mutex, onLocalDisks, openLog, serveMessages } from "../../topologies/index.ts";
@@ -23,7 +23,7 @@ import { listFacts } from "../explain/story/told.ts";
 async function fit(given: Design) {
   const design = completeTopology(given);
   const scenario = await fitScenario(scenarios.get("dense-faults"), design, () =>
-    surveyDesign(design, { drain: new NodeDrain() }),
+    profileDesign(design, { drain: new NodeDrain() }),
   );
   const run = async (seed: number) => {
     const plan = parsePlan(drawPlan(scenario, design.id, seed));
@@ -57,8 +57,8 @@ test("a primary that fails only in part is asked for what its successor has just
   const { report } = await findSeed((await fit(raft)).run, (run) =>
     run.report.operations.some(({ op, key, outcome }) => op === "write" && key === "r1" && outcome === "ok"),
   );
-  const struck = report.faults.filter(({ strike, planned }) => strike?.primary && planned.until !== undefined);
-  expect(struck.length).toBeGreaterThan(1);
+  const injected = report.faults.filter(({ injection, planned }) => injection?.primary && planned.until !== undefined);
+  expect(injected.length).toBeGreaterThan(1);
   const [write, read] = report.operations.filter(({ key }) => key === "r1");
   expect([write.op, read.op]).toEqual(["write", "read"]);
   expect(report.verdict).toBe("holds");
@@ -68,7 +68,7 @@ test("a design without failover gets faults of its calls, and no steps that wait
   const runs = await (await fit(chain)).runSeeds(6);
   expect(new Set(runs.map(({ report }) => report.verdict))).toEqual(new Set(["holds"]));
   expect(runs.flatMap(({ plan }) => plan.clients.flatMap(({ steps }) => steps.filter(({ aim }) => aim)))).toEqual([]);
-  expect(runs.some(({ report }) => report.faults.some(({ strike }) => strike?.messages?.length > 0))).toBe(true);
+  expect(runs.some(({ report }) => report.faults.some(({ injection }) => injection?.messages?.length > 0))).toBe(true);
 });
 
 /** @param isOrdered whether concurrent writes reach the memory in the order of the log */
@@ -121,7 +121,7 @@ const trustsTheNetwork = defineDesign({
 
 test("rates shrink to the one message that matters, and the story names it", async () => {
   const { design, plan, report } = await findSeed((await fit(trustsTheNetwork)).run, (run) =>
-    run.report.faults.some(({ strike }) => strike?.messages?.filter(({ only }) => only.repeatedAfter).length > 5),
+    run.report.faults.some(({ injection }) => injection?.messages?.filter(({ only }) => only.repeatedAfter).length > 5),
   );
   const failing = { design, designWord: "design", plan, report, finding: report.findings[0] };
   const shrunk = await shrinkFailure(failing, { run: runOnThisThread(design), budget: 200 });
@@ -136,22 +136,24 @@ test("rates shrink to the one message that matters, and the story names it", asy
 
 const isCrash = ({ planned }: FaultReport) => ["kill", "power-loss"].includes(planned.fault.kind);
 const isFreeze = ({ planned }: FaultReport) => ["pause", "disk-stall"].includes(planned.fault.kind);
-const isCrashOfAll = (fault: FaultReport) => isCrash(fault) && fault.strike.hosts.length > 2;
+const isCrashOfAll = (fault: FaultReport) => isCrash(fault) && fault.injection.hosts.length > 2;
 
 test.each([
   ["a node freezes while it starts", isCrash, isFreeze],
   ["all nodes crash while one catches up", isFreeze, isCrashOfAll],
 ])("%s, and Raft keeps its promises", { tags: ["long"] }, async (_, isFirst, isSecond) => {
-  const followsAtOnce = ({ strike: first }: FaultReport, { strike: second }: FaultReport) =>
+  const followsAtOnce = ({ injection: first }: FaultReport, { injection: second }: FaultReport) =>
     second.hosts.includes(first.hosts[0]) && second.from >= first.to && second.from < first.to + 20 * MILLISECOND;
   const { report } = await findSeed((await fit(raft)).run, (run) => {
-    const struck = run.report.faults.filter(({ fate }) => fate === "fired");
-    return struck.filter(isFirst).some((first) => struck.filter(isSecond).some((next) => followsAtOnce(first, next)));
+    const injected = run.report.faults.filter(({ fate }) => fate === "fired");
+    return injected
+      .filter(isFirst)
+      .some((first) => injected.filter(isSecond).some((next) => followsAtOnce(first, next)));
   });
   expect(report.verdict).toBe("holds");
 });
 
-test("followers answer reads while faults strike", async () => {
+test("followers answer reads while faults hit", async () => {
   const isAtFollower = ({ by, readOnly, outcome, role }: RecordedOperation) =>
     by === "client" && readOnly && outcome === "ok" && role === "replica";
   const { report } = await findSeed((await fit(topologies.get("raft:read-index"))).run, (run) =>
@@ -171,7 +173,7 @@ test("after a failover, the first node answers reads as a follower too", async (
 
 test("a writer on an object store loses all disks at the end of some runs, and its last reads come from the store", async () => {
   const { report } = await findSeed((await fit(topologies.get("object-store:writer"))).run, (run) =>
-    run.report.faults.some(({ planned, strike }) => planned.fault.kind === "wipe" && strike?.hosts.length === 2),
+    run.report.faults.some(({ planned, injection }) => planned.fault.kind === "wipe" && injection?.hosts.length === 2),
   );
   expect(report.verdict).toBe("holds");
   expect(report.data.state).toBe("safe");

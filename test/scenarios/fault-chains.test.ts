@@ -7,8 +7,8 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { planProblems } from "../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { topologies } from "../../topologies/families.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
-import { fitToSurvey } from "../../scenarios/fitted.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
+import { fitToProfile } from "../../scenarios/fitted.ts";
 import { completeTopology } from "../../topologies/definition/design.ts";
 import { tolerates } from "../../topologies/definition/fault-model.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";
@@ -16,19 +16,19 @@ import type { Topology } from "../../topologies/definition/topology.ts";
 const raft = topologies.get("raft:read-index") as Topology;
 
 async function drawPlans(design: Topology, count: number) {
-  const scenario = fitToSurvey(scenarios.get("fault-chains"), design, await surveyDesign(design, thisThread));
+  const scenario = fitToProfile(scenarios.get("fault-chains"), design, await profileDesign(design, thisThread));
   const plans = Array.from({ length: count }, (_, seed) => drawPlan(scenario, design.id, seed));
   expect(plans.flatMap((plan) => planProblems(plan))).toEqual([]);
   return plans;
 }
 
-test("a correct cluster passes, while faults strike at its unusual steps and clients use every operation at every node", async () => {
+test("a correct cluster passes, while faults hit at its unusual steps and clients use every operation at every node", async () => {
   const reports = [];
   for (const plan of await drawPlans(raft, 4)) reports.push(await runQuickly(raft, plan));
   expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(new Set(["holds"]));
   const aimed = reports.flatMap(({ faults }) => faults.filter(({ planned }) => planned.trigger?.unusual !== undefined));
   // A fault may wait for the eighth unusual step after a takeover, in a round that has no takeover.
-  expect(aimed.filter(({ strike }) => strike !== undefined).length).toBeGreaterThan(aimed.length / 3);
+  expect(aimed.filter(({ injection }) => injection !== undefined).length).toBeGreaterThan(aimed.length / 3);
   const answered = reports.flatMap(({ operations }) =>
     operations.filter(({ by, outcome }) => by === "client" && outcome === "ok"),
   );
@@ -46,7 +46,7 @@ test("an operator on call finishes a failover that a kill has interrupted", asyn
   expect((await runQuickly(design, plan)).verdict).toBe("holds");
 });
 
-test("some node is away for most of a run, and a further fault may strike another node meanwhile", async () => {
+test("some node is away for most of a run, and a further fault may hit another node meanwhile", async () => {
   const plans = await drawPlans({ ...raft, actions: [], faultModel: tolerates("kill") }, 12);
   for (const { faults, healing } of plans) {
     expect(new Set(faults.map(({ fault }) => fault.kind))).toEqual(new Set(["kill"]));
@@ -63,7 +63,7 @@ test("some node is away for most of a run, and a further fault may strike anothe
 
 test("the hunt of a replicated model has chains among its first runs", async () => {
   const design = completeTopology(quorum);
-  const schedule = huntSchedule(design, await surveyDesign(design, thisThread));
+  const schedule = huntSchedule(design, await profileDesign(design, thisThread));
   expect(Array.from({ length: 25 }, (_, index) => schedule.runAt(index, 1).scenario.name)).toContain("fault-chains");
 });
 

@@ -11,7 +11,7 @@ import type { RunReport } from "../../runs/run.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { topologies } from "../../topologies/families.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/definition/design.ts";
 import { defineDesign, Mutex, onLocalDisks, OpenFlag, openLog, tolerates } from "../../topologies/index.ts";
@@ -21,7 +21,7 @@ import { runOn } from "../runs/support/scripted.ts";
 async function runUntil(name: string, given: Design, seeds: number, isWanted: (report: RunReport) => boolean) {
   const design = completeTopology(given);
   const scenario = await fitScenario(scenarios.get(name), design, () =>
-    surveyDesign(design, { drain: new NodeDrain() }),
+    profileDesign(design, { drain: new NodeDrain() }),
   );
   const reports: RunReport[] = [];
   for (let seed = 1; seed <= seeds && !reports.some(isWanted); seed++)
@@ -57,7 +57,7 @@ function logStore(mistake: "ignores-errors" | "awaits-creation"): Design {
   });
 }
 
-test("a correct store keeps its data while every kind of storage fault strikes it", async () => {
+test("a correct store keeps its data while every kind of storage fault hits it", async () => {
   const reports = await runUntil("storage-faults", smallStore, 25, isViolated);
   expect(new Set(reports.map(({ verdict }) => verdict))).toEqual(new Set(["holds"]));
   expect(new Set(reports.flatMap(listFired).map(({ planned }) => planned.fault.kind))).toEqual(
@@ -74,7 +74,7 @@ test.each(["wal-stream:semi", "shared-disk:careful"])("a crash tears a manifest 
 test("a design on a shared disk that tolerates only kills is never planned a power loss to tear its writes", async () => {
   const design = { ...topologies.get("shared-disk:careful"), faultModel: tolerates("kill", "short-transfer") };
   const scenario = await fitScenario(scenarios.get("storage-faults"), design, () =>
-    surveyDesign(design, { drain: new NodeDrain() }),
+    profileDesign(design, { drain: new NodeDrain() }),
   );
   const plans = Array.from({ length: 20 }, (_, seed) => drawPlan(scenario, design.id, seed + 1));
   const kinds = plans.flatMap(({ faults }) => faults.map(({ fault }) => fault.kind));
@@ -95,7 +95,7 @@ test("a store that hangs after a crash in its first start is healed and judged",
 test("storage faults cannot test a design that tolerates no crash", async () => {
   const design = completeTopology({ ...smallStore, faultModel: tolerates("pause", "short-transfer") });
   const scenario = await fitScenario(scenarios.get("storage-faults"), design, () =>
-    surveyDesign(design, { drain: new NodeDrain() }),
+    profileDesign(design, { drain: new NodeDrain() }),
   );
   expect(isBeyondModel(scenario, design)).toBe(true);
 });
@@ -103,7 +103,7 @@ test("storage faults cannot test a design that tolerates no crash", async () => 
 test.each(["partition", "held-messages"])("a reacting node fails while a fault '%s' is on it", async (kind) => {
   const isInterrupted = (report: RunReport): boolean => {
     const [, first, second] = listFired(report);
-    return first?.planned.fault.kind === kind && first.strike.hosts.join() === second?.strike.hosts.join();
+    return first?.planned.fault.kind === kind && first.injection.hosts.join() === second?.injection.hosts.join();
   };
   const reports = await runUntil("interrupted-reactions", failover, 30, isInterrupted);
   expect(reports.filter(isInterrupted).map(({ verdict }) => verdict)).toEqual(["holds"]);

@@ -11,7 +11,7 @@ import { drawPlan } from "../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
 import { topologies } from "../../topologies/families.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
 import { completeTopology } from "../../topologies/definition/design.ts";
@@ -22,18 +22,20 @@ import { saying } from "../support/saying.ts";
 
 test("Raft's members change and its leader hands over, also while a node is down or cut off", async () => {
   const design = topologies.get("raft:read-index");
-  const scenario = await fitScenario(scenarios.get("operator-actions"), design, () => surveyDesign(design, thisThread));
+  const scenario = await fitScenario(scenarios.get("operator-actions"), design, () =>
+    profileDesign(design, thisThread),
+  );
   const performed = new Set<string>();
   let duringFaults = 0;
   for (let seed = 1; seed <= 8; seed++) {
     const { verdict, faults } = await runOn(design, parsePlan(drawPlan(scenario, design.id, seed)));
     expect(verdict).toBe("holds");
     for (const name of listPerformedActions(faults)) performed.add(name);
-    const struck = faults.filter(({ fate, planned }) => fate === "fired" && planned.fault.kind !== "slow-link");
-    const actions = struck.filter(({ planned }) => planned.fault.kind === "operator");
-    const failures = struck.filter((fault) => !actions.includes(fault));
-    duringFaults += actions.filter(({ strike }) =>
-      failures.some((failure) => failure.strike.from < strike.to && failure.strike.to > strike.from),
+    const injected = faults.filter(({ fate, planned }) => fate === "fired" && planned.fault.kind !== "slow-link");
+    const actions = injected.filter(({ planned }) => planned.fault.kind === "operator");
+    const failures = injected.filter((fault) => !actions.includes(fault));
+    duringFaults += actions.filter(({ injection }) =>
+      failures.some((failure) => failure.injection.from < injection.to && failure.injection.to > injection.from),
     ).length;
   }
   expect(performed).toEqual(new Set(design.actions.filter(({ losesData }) => !losesData).map(({ name }) => name)));

@@ -8,19 +8,19 @@ import { parsePlan } from "../../runs/plans/plan-schema.ts";
 import { isBeyondModel } from "../../runs/plans/scenario-fit.ts";
 import type { RunPlanOptions } from "../../runs/run.ts";
 import { scenarios } from "../../scenarios/catalogue.ts";
-import { surveyDesign } from "../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 import { fitScenario } from "../../scenarios/fitted.ts";
 import { completeTopology, type Design } from "../../topologies/definition/design.ts";
 import { defineDesign, MILLISECOND, Mutex, onLocalDisks, openLog, tolerates } from "../../topologies/index.ts";
 
 async function runFirstSeed(name: string, given: Design, options: Partial<RunPlanOptions> = {}) {
   const design = completeTopology(given);
-  const scenario = await fitScenario(scenarios.get(name), design, () => surveyDesign(design, thisThread));
+  const scenario = await fitScenario(scenarios.get(name), design, () => profileDesign(design, thisThread));
   return runQuickly(design, parsePlan(drawPlan(scenario, design.id, 1)), options);
 }
 
 /** A store that waits for its disk only so long, which is always enough for a healthy disk. */
-function impatientStore(patience: number): Design {
+function impatientStore(timeout: number): Design {
   return defineDesign({
     operations: ["read", "write"],
     place: () => onLocalDisks(["node-1"]),
@@ -31,7 +31,7 @@ function impatientStore(patience: number): Design {
         if (operation.op === "read") return lock.run(async () => ({ ok: true, value: log.read(operation.key) }));
         const { key, value } = operation as { key: string; value: string };
         const appending = lock.run(() => log.append([{ key, value }], { sync: true }));
-        await Promise.race([appending, host.clock.sleep(patience)]);
+        await Promise.race([appending, host.clock.sleep(timeout)]);
         return { ok: true };
       };
     },
@@ -63,7 +63,7 @@ test.each([
         });
     },
   });
-  const scenario = await fitScenario(scenarios.get("stalled-disk"), design, () => surveyDesign(design, thisThread));
+  const scenario = await fitScenario(scenarios.get("stalled-disk"), design, () => profileDesign(design, thisThread));
   for (let seed = 1; seed <= 10; seed++)
     expect((await runQuickly(design, drawPlan(scenario, design.id, seed))).verdict).toBe(verdict);
 });
@@ -72,7 +72,7 @@ test("a stalled disk cannot test a design that tolerates no power loss", async (
   const design = completeTopology({ ...smallStore, faultModel: tolerates("disk-stall") });
   expect(
     isBeyondModel(
-      await fitScenario(scenarios.get("stalled-disk"), design, () => surveyDesign(design, thisThread)),
+      await fitScenario(scenarios.get("stalled-disk"), design, () => profileDesign(design, thisThread)),
       design,
     ),
   ).toBe(true);
@@ -93,7 +93,7 @@ test("busy clients have reads under way while the store removes a dozen files", 
 
 test("a paused node is asked for a value that was replaced during its pause", async () => {
   const { verdict, operations, faults } = await runFirstSeed("paused-reads", failover);
-  const dangerous = faults.filter(({ strike: { from, to } }) => {
+  const dangerous = faults.filter(({ injection: { from, to } }) => {
     const write = operations.find(({ op, outcome, invoked }) => op === "write" && outcome === "ok" && invoked > from);
     return operations.some(
       ({ op, invoked, completed }) => op === "read" && invoked > write?.completed && invoked < to && completed > to,

@@ -6,7 +6,7 @@ import { SECOND, type Duration } from "../../host/time.ts";
 import { checkedTopology } from "../../loading/load-topology.ts";
 import type { Program } from "../../programs/program.ts";
 import { designOfServer } from "../../programs/server/adapter/server-design.ts";
-import { beginSurvey } from "../../scenarios/survey/design-survey.ts";
+import { beginProfile } from "../../scenarios/profile/design-profile.ts";
 import { tolerates } from "../../topologies/definition/fault-model.ts";
 import { ADAPTER, createProgram } from "../programs/server/adapter/fake-server.ts";
 
@@ -42,7 +42,7 @@ test.each([
   [3, 30],
   [7, 30],
   [35, 60],
-])("the survey measures a lease of %d s, if progress is promised within %d s", async (lease, within) => {
+])("the profile measures a lease of %d s, if progress is promised within %d s", async (lease, within) => {
   const design = designOfServer(createLeasingProgram(lease * SECOND), {
     ...ADAPTER,
     nodes: 3,
@@ -50,6 +50,8 @@ test.each([
     promises: [{ property: "progress", within: within * SECOND }],
     leads: (line) => line === "leads",
   });
-  const { takeover = 0, movesPrimary } = await beginSurvey(checkedTopology("fake", design), { drain: new NodeDrain() });
+  const { takeover = 0, movesPrimary } = await beginProfile(checkedTopology("fake", design), {
+    drain: new NodeDrain(),
+  });
   expect([movesPrimary, Math.round(takeover / SECOND)]).toEqual([true, lease]);
 });

@@ -35,7 +35,7 @@ test("the name of a planted bug is no variant", () => {
   for (const [id, topology] of buggyTopologies) expect(topologyNamed(id)).toBe(topology);
 });
 
-test("every design accepts the usual value of each switch and setting as a change", { tags: ["slow"] }, () => {
+test("every design accepts the default value of each switch and setting as a change", { tags: ["slow"] }, () => {
   for (const design of topologies.values()) {
     for (const parameter of parametersOf(design)) {
       const change = writeChange(parameter, parameter.usual);

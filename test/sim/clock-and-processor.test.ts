@@ -75,7 +75,7 @@ describe("a machine's processors", () => {
     await run(world);
     const rounds = finished.map((time) => Math.round(time / (10 * MILLISECOND))).sort((a, b) => a - b);
     expect(rounds).toEqual([1, 1, 2, 2, 3, 3]);
-    expect(machine.processorTime).toBe(60 * MILLISECOND);
+    expect(machine.cpuTime).toBe(60 * MILLISECOND);
   });
 });
 

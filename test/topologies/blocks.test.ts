@@ -12,7 +12,7 @@ import {
 import { SECOND, type Design, type DurableLog, type Host } from "../../topologies/index.ts";
 import { clientDoing, planOf, read, runOn } from "../runs/support/scripted.ts";
 
-/** Returns what a program returns in the last start of a node, which a fault strikes from its second to its fourth second. */
+/** Returns what a program returns in the last start of a node, which a fault hits from its second to its fourth second. */
 async function resultOf(program: (host: Host) => Promise<unknown>, fault?: PlannedFault["fault"], design?: Design) {
   let result: unknown;
   const topology = completeTopology({

@@ -324,7 +324,7 @@ describe("a primary that crashes repeatedly", () => {
             }
           };
           const workers = [worker(), worker(), worker()];
-          for (let strike = 0; strike < 6; strike++) {
+          for (let injection = 0; injection < 6; injection++) {
             await host.clock.sleep(random.between(1, 40) * MILLISECOND + random.below(MILLISECOND));
             machine?.[blow]();
             machine?.restart();

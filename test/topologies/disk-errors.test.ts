@@ -19,7 +19,7 @@ const EIO = { kind: "error", code: "EIO", when: "before" } as const;
 const ENOSPC = { kind: "error", code: "ENOSPC", when: "before" } as const;
 
 /** A single node whose disk can fail. */
-class StruckNode {
+class FaultyNode {
   readonly trace = new RetainedTrace();
   readonly simulation: Simulation<SimulatedNetwork>;
   readonly disk: VirtualDisk;
@@ -41,7 +41,7 @@ class StruckNode {
     );
   }
 
-  strike(rule: FaultRule) {
+  inject(rule: FaultRule) {
     return this.disk.faults.add(rule);
   }
 
@@ -86,18 +86,18 @@ async function refusal(operation: Promise<unknown>): Promise<string> {
 
 describe("disk errors", () => {
   test("a read error fails the read, and any change that has to read first, but not the node", async () => {
-    const world = new StruckNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 1 });
+    const world = new FaultyNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 1 });
     const crashes = await world.run(async (client) => {
       for (let round = 0; round < 30; round++) await client.write(`k${round}`, "x".repeat(50));
       await client.execute({ op: "increment", key: "c", delta: 3 });
       for (let round = 0; round < 30; round++) await client.write(`l${round}`, "x".repeat(50));
-      const struck = world.strike({ fault: EIO, calls: ["pread", "open"], path: /sst$/ });
+      const injected = world.inject({ fault: EIO, calls: ["pread", "open"], path: /sst$/ });
       const codes = new Set<string>();
       for (let round = 0; round < 30; round++) codes.add(await refusal(client.read(`k${round}`, PRIMARY)));
       expect(codes).toContain("failed: disk-error");
       expect(await refusal(client.execute({ op: "increment", key: "c", delta: 1 }))).toBe("failed: disk-error");
       expect(await refusal(client.execute({ op: "scan", from: "", limit: 50 }))).toBe("failed: disk-error");
-      world.disk.faults.remove(struck);
+      world.disk.faults.remove(injected);
       expect((await client.execute({ op: "read-counter", key: "c" })).value).toBe(3);
       expect((await client.read("k7", PRIMARY)).value).toBe("x".repeat(50));
     });
@@ -106,11 +106,11 @@ describe("disk errors", () => {
   });
 
   test("a flipped bit is reported as corruption", async () => {
-    const world = new StruckNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 1 });
+    const world = new FaultyNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 1 });
     const crashes = await world.run(async (client, host) => {
       for (let round = 0; round < 30; round++) await client.write(`k${round}`, "x".repeat(50));
       await world.restart(host);
-      world.strike({ fault: { kind: "bit-rot" }, path: /sst$/, times: 6 });
+      world.inject({ fault: { kind: "bit-rot" }, path: /sst$/, times: 6 });
       const codes = new Set<string>();
       for (let round = 0; round < 30; round++) codes.add(await refusal(client.read(`k${round}`, PRIMARY)));
       expect(codes).toContain("failed: corruption");
@@ -125,10 +125,10 @@ describe("disk errors", () => {
   ] as const)(
     "after %s, one write is unknown, later ones are refused, and reads work until the node is restarted",
     async (_what, rule) => {
-      const world = new StruckNode(TINY);
+      const world = new FaultyNode(TINY);
       const crashes = await world.run(async (client, host) => {
         await client.write("k", "before");
-        world.strike(rule);
+        world.inject(rule);
         expect(await refusal(client.write("k", "lost?"))).toBe("unknown: write-failed");
         expect(world.state).toMatchObject({ ready: false, role: "primary", fields: { failed: true } });
         expect(await refusal(client.write("k", "refused"))).toBe("failed: database-failed");
@@ -146,9 +146,9 @@ describe("disk errors", () => {
   );
 
   test("after a failed flush, changes are refused and certainly do not happen", async () => {
-    const world = new StruckNode(TINY);
+    const world = new FaultyNode(TINY);
     const crashes = await world.run(async (client, host) => {
-      world.strike({ fault: EIO, calls: ["pwrite"], path: /sst$/ });
+      world.inject({ fault: EIO, calls: ["pwrite"], path: /sst$/ });
       let written = 0;
       let last = "ok";
       while (last === "ok") last = await refusal(client.write(`k${written++}`, "x".repeat(50)));
@@ -165,9 +165,9 @@ describe("disk errors", () => {
   });
 
   test("with a full disk, the node refuses changes but answers reads, and accepts changes again once there is room", async () => {
-    const world = new StruckNode(TINY);
+    const world = new FaultyNode(TINY);
     const crashes = await world.run(async (client, host) => {
-      const full = world.strike({ fault: ENOSPC, calls: ["pwrite"], path: /sst$/ });
+      const full = world.inject({ fault: ENOSPC, calls: ["pwrite"], path: /sst$/ });
       let written = 0;
       let last = "ok";
       while (last === "ok") last = await refusal(client.write(`k${written++}`, "x".repeat(50)));
@@ -186,10 +186,10 @@ describe("disk errors", () => {
   });
 
   test("an error while opening the database ends the node, which has nothing to serve", async () => {
-    const world = new StruckNode(TINY);
+    const world = new FaultyNode(TINY);
     await world.run(async (client, host) => {
       await client.write("k", "v");
-      world.strike({ fault: EIO, calls: ["pread"], path: /MANIFEST/ });
+      world.inject({ fault: EIO, calls: ["pread"], path: /MANIFEST/ });
       world.machine.kill();
       world.machine.restart();
       while (world.machine.crashes.length === 0) await host.clock.sleep(MILLISECOND);
@@ -203,14 +203,14 @@ describe("disk errors", () => {
   test("random errors never crash a running node or lose an acknowledged write", { tags: ["slow"] }, async () => {
     let refused = 0;
     for (let seed = 1; seed <= 20; seed++) {
-      const world = new StruckNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 2 }, `${seed}`);
+      const world = new FaultyNode({ ...TINY, blockCacheBytes: 0, maxOpenTables: 2 }, `${seed}`);
       const crashes = await world.run(async (client, host) => {
         const random = host.random("test");
         const counted = new Map<string, { acknowledged: number; doubtful: number }>();
         for (let round = 0; round < 4; round++) {
           const code = random.pick(["EIO", "ENOSPC"] as const);
           const fault = { kind: "error", code, when: random.pick(["before", "after"] as const) } as const;
-          const struck = world.strike({ fault, perMillion: random.pick([3000, 20_000, 100_000]) });
+          const injected = world.inject({ fault, perMillion: random.pick([3000, 20_000, 100_000]) });
           for (let step = 0; step < 40; step++) {
             const key = `c${random.below(4)}`;
             const count = counted.get(key) ?? { acknowledged: 0, doubtful: 0 };
@@ -222,7 +222,7 @@ describe("disk errors", () => {
             await refusal(client.write(`k${random.below(20)}`, "x".repeat(60)));
             await refusal(client.read(`k${random.below(20)}`, PRIMARY));
           }
-          world.disk.faults.remove(struck);
+          world.disk.faults.remove(injected);
           if (world.state?.ready !== true) await world.restart(host);
         }
         await host.clock.sleep(2 * SECOND);

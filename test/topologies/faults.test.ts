@@ -38,7 +38,7 @@ function during(scenario: Scenario, name: string, ...groups: readonly (readonly 
         }),
       ),
       healing: { after: 20 * SECOND, core: random("core").choice() },
-      // The healed core may lack the primary, and some designs need a person to replace it.
+      // The healed core may lack the primary, and some designs need an operator to replace it.
       onCall: { reaction: SECOND },
     }),
   };

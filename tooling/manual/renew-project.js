@@ -11,7 +11,7 @@ export function isRenewable(step) {
 }
 
 /**
- * Returns the renewed text. After a problem that a person must solve, only the steps before it are renewed.
+ * Returns the renewed text. After a problem that a contributor must solve, only the steps before it are renewed.
  *
  * @param {string} written the project's part of the page
  * @param {import("./follow.js").Reader} reader

@@ -6,7 +6,7 @@ const SCATTERING = 2;
 /** @typedef {Readonly<Record<string, import("./product.ts").ClaimDigests>>} Digests */
 
 /**
- * Lists the claims whose records answer another question than today's. Runs that only take another course, after a change of a
+ * Lists the claims whose records answer another question than today's. Runs that only take another schedule, after a change of a
  * protocol, are not listed: their figures move as with other seeds, which the sample judges.
  *
  * @param {Digests} recorded

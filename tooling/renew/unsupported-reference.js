@@ -12,10 +12,10 @@ export function unsupportedReference({ refusedCalls, missingCalls, node, sizes }
     quote(code),
     remedy,
   ]);
-  const ending = argumentsOf(linux, /^stopAtGap$/, 1).map(([deed, remedy]) => [quote(deed), remedy]);
+  const ending = argumentsOf(linux, /^stopAtGap$/, 1).map(([userAction, remedy]) => [quote(userAction), remedy]);
   // A refusal whose words are computed passes on another one, or belongs to the tables of modules and functions.
-  const deeds = argumentsOf(listCalls("programs/node"), /\.refuse$/, 0).flatMap(([deed, reason]) =>
-    deed === undefined ? [] : [[quote(deed), remedyIn(reason)]],
+  const userActions = argumentsOf(listCalls("programs/node"), /\.refuse$/, 0).flatMap(([userAction, reason]) =>
+    userAction === undefined ? [] : [[quote(userAction), remedyIn(reason)]],
   );
   const blocks = [
     "# Unsupported features",
@@ -35,7 +35,7 @@ export function unsupportedReference({ refusedCalls, missingCalls, node, sizes }
       ["refused module or function", "what to do"],
       node.map(({ names, reason }) => [names.map(quote).join(", "), remedyIn(reason)]),
     ),
-    table(["the program", "what to do"], deeds),
+    table(["the program", "what to do"], userActions),
     "## Sizes and times",
     table(["what", "at most"], sizes),
     "<!-- prettier-ignore-end -->",

@@ -44,7 +44,7 @@ export interface CompiledProgram {
   readonly modules?: readonly string[];
   /** Whether the program runs from its sources, without a build, as one for Node does. Default false. */
   readonly isScript?: boolean;
-  /** The kinds of faults that cannot strike this kind of program. Results name them as not tested. Default none. */
+  /** The kinds of faults that cannot hit this kind of program. Results name them as not tested. Default none. */
   readonly unsupportedFaults?: readonly FaultKind[];
   /** The kinds of faults that its adapter asks for. Results name those that no run has injected. Default none. */
   readonly declaredFaults?: readonly FaultKind[];
@@ -133,7 +133,7 @@ export interface ProgramControl {
    *
    * @param onExit called in a task of the node, in place of a crash, if its main process ends while the fault lasts
    */
-  strike(name: string, how: ProgramFaultKind, onExit: () => void): ProgramFault;
+  inject(name: string, how: ProgramFaultKind, onExit: () => void): ProgramFault;
   /** Call this in a task of the node after a fault has begun or ended, so that the other programs notice. */
   wake(): void;
 }
@@ -197,7 +197,7 @@ export interface OutsideData {
 export interface ProgramRun {
   /** Why the run must end without a verdict, such as a limit that the program has exceeded. */
   readonly stopped: { readonly host: string; readonly reason: string } | undefined;
-  /** The node that faults for the role "leader" strike, if the program reports no roles. */
+  /** The node that faults for the role "leader" hit, if the program reports no roles. */
   readonly likelyLeader: string | undefined;
   /** The nodes that keep their data on other nodes, as far as the run has shown. Default none. */
   readonly applications?: readonly string[];
@@ -208,8 +208,8 @@ export interface ProgramRun {
   readonly operator?: ProgramOperator | undefined;
   readonly clients?: ProgramClients | undefined;
   readonly outside?: { summarize(disks: DisksOfRun): OutsideData };
-  /** Called before the run, with a function that tells whether any fault has struck so far. */
-  watchFaults(hasStruck: () => boolean): void;
+  /** Called before the run, with a function that tells whether any fault has been injected so far. */
+  watchFaults(wasInjected: () => boolean): void;
   /** Returns what the program has reported about its assertions so far. */
   summarizeAssertions?(): AssertionsOfRun;
   /** Says for each operation with enough calls before the first fault whether few of them had an unknown outcome. */

@@ -126,7 +126,7 @@ export function withDefaultPromises(
 /** Returns the nodes that accept changes. Scenarios and designs may call this role either "primary" or "leader". */
 const inCharge: RoleRule["holders"] = (nodes) => [...holding(nodes, "primary"), ...holding(nodes, "leader")].sort();
 
-/** A replica has no role until it is ready. A fault for a replica must not strike the primary only because of a slow start. */
+/** A replica has no role until it is ready. A fault for a replica must not hit the primary only because of a slow start. */
 const replicas: RoleRule["holders"] = (nodes) => {
   const ready = holding(nodes, "replica");
   if (ready.length > 0 || inCharge(nodes).length === 0) return ready;
@@ -143,8 +143,8 @@ export const ROLES: readonly RoleRule[] = [
 const running: RoleRule["holders"] = (nodes) => [...nodes.keys()].sort();
 
 /**
- * In a leaderless design, a fault that targets a role can strike any running node. The list of replicas starts at the
- * second node, so that faults for the primary and for the first replica strike different machines.
+ * In a leaderless design, a fault that targets a role can hit any running node. The list of replicas starts at the
+ * second node, so that faults for the primary and for the first replica hit different machines.
  */
 export const LEADERLESS_ROLES: readonly RoleRule[] = ROLES.map(({ role }) => ({
   role,

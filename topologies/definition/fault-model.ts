@@ -50,8 +50,8 @@ const GROUPS = {
 
 /**
  * Everything that a plan can do to a cluster. "operator" stands for an operator's action rather than a failure, so
- * every design tolerates it. "upgrade" and "rollback" restart a server with its other build. "graceful-stop" strikes
- * only a server whose adapter asks for it. "kill-process" and "pause-process" strike one program of a node that runs
+ * every design tolerates it. "upgrade" and "rollback" restart a server with its other build. "graceful-stop" hits
+ * only a server whose adapter asks for it. "kill-process" and "pause-process" hit one program of a node that runs
  * several.
  */
 export type FaultKind = keyof typeof GROUPS;
@@ -82,7 +82,7 @@ export const SHARED_DISK_FAULTS: readonly DrawnKind[] = DRAWN_KINDS.filter((kind
  * Returns the kind under which a fault model lists a fault. A design that tolerates "clog", which delays all messages
  * of a host, must also tolerate the faults that delay only some of them. "unreliable-messages" also loses, repeats
  * and reorders messages, but only if the model has the corresponding faults of packets. A change of the build
- * and a graceful stop may end in a kill, so they never strike a server that keeps its data only in memory. A node
+ * and a graceful stop may end in a kill, so they never hit a server that keeps its data only in memory. A node
  * counts as killed or paused as a whole if one of its programs is.
  */
 export function toleratedAs(kind: FaultKind): FaultKind {

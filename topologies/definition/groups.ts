@@ -19,7 +19,7 @@ export interface MachineGroup {
 export type MachineGroups = Readonly<Record<string, MachineGroup>>;
 
 /** Scenarios choose the number of nodes. Most choose this one. */
-const USUAL_NODES = 3;
+const DEFAULT_NODES = 3;
 
 /** Returns the names of a group's machines, in order. */
 export function groupNames(name: string, count: number): string[] {
@@ -71,7 +71,7 @@ function withMembersLast(rule: RoleRule, members: readonly string[]): RoleRule {
 
 function joinFaultModels(ofNodes: FaultModel, groups: MachineGroups): FaultModel {
   const parts = [
-    { name: NODES, count: USUAL_NODES, model: ofNodes },
+    { name: NODES, count: DEFAULT_NODES, model: ofNodes },
     ...Object.entries(groups).map(([name, { count, faultModel = ofNodes }]) => ({ name, count, model: faultModel })),
   ];
   const kinds = FAULT_KINDS.filter((kind) => parts.some(({ model }) => model.within.has(kind)));

@@ -110,7 +110,7 @@ export interface Workload {
   readonly finish: (client: WorkloadClient) => Promise<boolean>;
   /** @param steps the budget of a search */
   readonly judge: (history: KeyHistory, steps: number) => KeyVerdict;
-  /** Whether the store is blamed even if a calm client already contradicts the judge. */
+  /** Whether the store is blamed even if a fault-free client already contradicts the judge. */
   readonly trusted: boolean;
   /** The place of the judge, which is named in that case otherwise; undefined if the judge is one of ours. */
   readonly suspect: ErrorOrigin | undefined;

@@ -63,7 +63,7 @@ export class BackupNode extends ObjectStoreNode {
     const { follower } = this;
     const { host, bucket } = this.context;
     const end = await bucket.findEnd();
-    // A log with nothing but seals has no data. Otherwise a person must make sure that the former machine is gone.
+    // A log with nothing but seals has no data. Otherwise an operator must make sure that the former machine is gone.
     if (end.lsn > end.epoch && this.restore !== "ordered") {
       this.restore = "awaited";
       trace(host, { kind: "restore-awaited" });

@@ -13,7 +13,7 @@ import {
 } from "./protocol.ts";
 
 /**
- * Processor time for decoding a request, scheduling it and encoding its reply, in nanoseconds. The engine's work and
+ * CPU time for decoding a request, scheduling it and encoding its reply, in nanoseconds. The engine's work and
  * the two messages come on top, so a request takes at least 25 µs, and eight cores answer at most 320,000 per second.
  * etcd does more per request: it needs eight cores for 44,000 to 50,000 writes per second (etcd documentation,
  * "Performance").

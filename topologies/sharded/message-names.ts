@@ -1,5 +1,5 @@
 import { ByteReader, MalformedBytesError } from "../../engine/index.ts";
-import { defaultName, fieldsOf, type MessageName, type SentMessage } from "../../host/message-name.ts";
+import { commonName, fieldsOf, type MessageName, type SentMessage } from "../../host/message-name.ts";
 import { encodedName, frameName, nameRaftMessage } from "../raft/message-names.ts";
 
 /** These requests have no field that states their kind. Each is recognised by having a field of this name. */
@@ -14,7 +14,7 @@ export function nameShardedMessage(message: SentMessage): MessageName | undefine
 function requestName(fields: Readonly<Record<string, unknown>>): MessageName | undefined {
   const { group, read, operation, do: command } = fields;
   if (typeof group !== "number") return undefined;
-  const asked = defaultName({ value: read ?? operation, request: undefined });
+  const asked = commonName({ value: read ?? operation, request: undefined });
   const kind = typeof command === "string" && command !== "change" ? command : READS.find((name) => name in fields);
   const name = [kind, asked?.name, `g${group}`].filter((part) => part !== undefined).join(" ");
   const about = { type: kind ?? asked?.about?.type ?? name, key: asked?.about?.key, group };

@@ -13,7 +13,7 @@ export interface NodeContext {
   readonly parts: WalStreamParts;
   /** The names of all nodes that hold data, in the order that numbers their epochs. */
   readonly nodes: readonly string[];
-  /** Those of them that no change waits for, and that only a person promotes. */
+  /** Those of them that no change waits for, and that only an operator promotes. */
   readonly standbys: readonly string[];
   /** The nodes at this node's site. Their acknowledgements alone make no change semi-synchronous. */
   readonly site: readonly string[];

@@ -13,7 +13,7 @@ export type AcknowledgementPoint = (typeof ACKNOWLEDGEMENT_POINTS)[number];
 /** The default limits on changes that wait for acknowledgements. Further changes are refused. They suit one rack. */
 export const STREAM_WINDOWS = { unpublishedEntries: 1_024, unpublishedBytes: 4 << 20 };
 
-/** Limits at which a node refuses a request have no extremes, because a calm cluster promises to serve. */
+/** Limits at which a node refuses a request have no extremes, because a fault-free cluster promises to serve. */
 const STREAM_SETTINGS = {
   sync: choice("async", ["async", "semi", "full"], "whether a write waits for no replica, for one, or for all"),
   acknowledge: choice("flushed", ACKNOWLEDGEMENT_POINTS, "when a replica acknowledges a write", { level: "operator" }),

@@ -14,7 +14,7 @@ const HEARTBEAT = 100;
 // The master removes a member after SILENCE. That outlasts the member's LEASE even if clocks drift by half.
 const LEASE = 250;
 const SILENCE = 800;
-const PATIENCE = 2000;
+const CLIENT_TIMEOUT = 2000;
 // The result of a request is remembered for this many further changes.
 const REMEMBERED = 200;
 const REFUSED = { refused: true };
@@ -162,7 +162,7 @@ function call(host, name, body) {
     const request = http.request({ host, port: PORT, path: `/${name}`, method: "POST", agent }, (response) =>
       readJson(response).then(end, () => end(UNKNOWN)),
     );
-    const timer = setTimeout(() => request.destroy(new Error("no reply")), PATIENCE);
+    const timer = setTimeout(() => request.destroy(new Error("no reply")), CLIENT_TIMEOUT);
     const end = (reply) => {
       clearTimeout(timer);
       resolve(reply);
@@ -180,7 +180,7 @@ async function callInVersion(host, name, body) {
     changed();
   };
   ask().catch(stop);
-  await until(() => reply !== undefined || config.version !== version, 2 * PATIENCE);
+  await until(() => reply !== undefined || config.version !== version, 2 * CLIENT_TIMEOUT);
   return reply ?? UNKNOWN;
 }
 
@@ -225,13 +225,13 @@ async function feed(next, version) {
     if (reply.last === undefined) await until(isOver, HEARTBEAT);
     // A joiner that restarts forgets that it has caught up, so it gets a message from time to time.
     else if (reply.ok)
-      await until(() => isOver() || last() > state.number, next === config.joiner ? HEARTBEAT : PATIENCE);
+      await until(() => isOver() || last() > state.number, next === config.joiner ? HEARTBEAT : CLIENT_TIMEOUT);
   }
 }
 
 async function feedSuccessors() {
   for (;;) {
-    await until(successor, PATIENCE);
+    await until(successor, CLIENT_TIMEOUT);
     if (successor()) await feed(successor(), config.version);
   }
 }
@@ -252,7 +252,7 @@ const replicaHandlers = {
       return undefined;
     });
     if (refusal) return refusal;
-    await until(() => config.version !== version || state.number >= from + entries.length, PATIENCE / 2);
+    await until(() => config.version !== version || state.number >= from + entries.length, CLIENT_TIMEOUT / 2);
     return config.version === version ? { ok: true, last: last(), committed: state.number } : { config };
   },
 
@@ -260,7 +260,7 @@ const replicaHandlers = {
   async change(change) {
     if (!isMember()) return REFUSED;
     const request = { ...change, id: randomUUID(), since: state.number };
-    const deadline = now() + 1.5 * PATIENCE;
+    const deadline = now() + 1.5 * CLIENT_TIMEOUT;
     let outcome = REFUSED;
     while (isMember() && now() < deadline) {
       const reply = await callInVersion(config.chain[0], "submit", request);
@@ -277,7 +277,7 @@ const replicaHandlers = {
       return true;
     });
     if (!isTaken) return REFUSED;
-    await until(() => state.results.has(request.id) || !isMember(), PATIENCE);
+    await until(() => state.results.has(request.id) || !isMember(), CLIENT_TIMEOUT);
     return state.results.get(request.id) ?? UNKNOWN;
   },
 
@@ -285,7 +285,7 @@ const replicaHandlers = {
   async read({ key }) {
     if (!(await until(() => isMember() && now() < leaseEnd, HEARTBEAT))) return REFUSED;
     const needed = floor + log.findLastIndex((entry) => entry.key === key) + 1;
-    await until(() => !isMember() || state.number >= needed, PATIENCE);
+    await until(() => !isMember() || state.number >= needed, CLIENT_TIMEOUT);
     return isMember() && state.number >= needed ? { value: state.data.get(key) ?? null } : REFUSED;
   },
   compact: () => exclusive(compact).then(() => ({})),

@@ -508,8 +508,8 @@ function forward(serial, change) {
 }
 
 // One question to the leader serves all reads that were waiting when it was sent.
-function askForReadIndex(patience) {
-  if (leader === null || (answeredTicket < lastTicket && now() - askedAt < patience)) return;
+function askForReadIndex(timeout) {
+  if (leader === null || (answeredTicket < lastTicket && now() - askedAt < timeout)) return;
   if (![...reads].some((read) => read.index === undefined)) return;
   askedAt = now();
   send(leader, "ReadIndex", { boot, ticket: ++lastTicket });
@@ -523,15 +523,15 @@ function answerReads() {
   }
 }
 
-function retryRequests(patience) {
+function retryRequests(timeout) {
   for (const [serial, change] of changes) {
     if (now() > change.deadline) {
       changes.delete(serial);
       change.answer(504, { error: "the outcome is unknown" });
-    } else if (leader !== null && now() - change.sentAt >= patience) forward(serial, change);
+    } else if (leader !== null && now() - change.sentAt >= timeout) forward(serial, change);
   }
   for (const read of reads) if (now() > read.deadline && reads.delete(read)) read.answer(503, { error: "no quorum" });
-  askForReadIndex(patience);
+  askForReadIndex(timeout);
 }
 
 const ACTIONS = {

@@ -18,7 +18,7 @@ const HEARTBEAT = 100;
 // A follower gives no vote for SILENCE after it has heard its leader. That outlasts LEASE even if clocks drift by half.
 const LEASE = 250;
 const SILENCE = 800;
-const PATIENCE = 1500;
+const CLIENT_TIMEOUT = 1500;
 const REFUSED = { refused: true };
 const UNKNOWN = { unknown: true };
 
@@ -156,7 +156,7 @@ async function readJson(stream) {
 }
 
 /** Calls a handler of a node. Without a reply, the outcome is unknown. */
-function call(host, name, body, milliseconds = PATIENCE) {
+function call(host, name, body, milliseconds = CLIENT_TIMEOUT) {
   if (host === self) return handlers[name](body);
   return new Promise((resolve) => {
     const request = http.request({ host, port: PORT, path: `/${name}`, method: "POST", agent }, (response) =>
@@ -274,7 +274,7 @@ async function propose(prepare) {
     return entry.zxid;
   });
   if (zxid === undefined) return REFUSED;
-  await until(() => leading !== term || state.zxid >= zxid, PATIENCE);
+  await until(() => leading !== term || state.zxid >= zxid, CLIENT_TIMEOUT);
   const result = term.results.get(zxid);
   term.results.delete(zxid);
   return result;
@@ -290,7 +290,7 @@ const fromLeader = (work) => (message) =>
     return { ok: true };
   });
 
-const viaLeader = (name) => (body) => (leader ? call(leader, name, body, PATIENCE + 500) : REFUSED);
+const viaLeader = (name) => (body) => (leader ? call(leader, name, body, CLIENT_TIMEOUT + 500) : REFUSED);
 
 const handlers = {
   probe: (candidate) => ({ ok: supports(candidate), accepted }),
@@ -324,7 +324,7 @@ const handlers = {
   /** Every node answers reads, once it has applied all that the leader had committed when the read began. */
   async read({ key }) {
     const { zxid } = await viaLeader("commit-point")({});
-    if (zxid === undefined || !(await until(() => state.zxid >= zxid, PATIENCE))) return REFUSED;
+    if (zxid === undefined || !(await until(() => state.zxid >= zxid, CLIENT_TIMEOUT))) return REFUSED;
     return { value: state.data.get(key) ?? null };
   },
   async "commit-point"() {
@@ -333,7 +333,7 @@ const handlers = {
     const hasLease = () => term.isEstablished && reached(term, "confirmedAt", Infinity) > began - LEASE;
     if (!hasLease()) term.wantedAt = began;
     changed();
-    await until(() => leading !== term || hasLease(), PATIENCE);
+    await until(() => leading !== term || hasLease(), CLIENT_TIMEOUT);
     return leading === term && hasLease() ? { zxid: state.zxid } : REFUSED;
   },
 

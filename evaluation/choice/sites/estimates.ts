@@ -23,9 +23,9 @@ import { estimateRateFactor } from "../share-of-reads.ts";
 import { arrangementOf, spreadsLeaders } from "./arrangement.ts";
 import { countWritesIn, estimateLostTime, estimateOutage, timeoutOf } from "./harm.ts";
 import { estimateLatencies, slowestOf } from "./latency.ts";
-import { aftermathOf } from "./losses.ts";
+import { impactOf } from "./losses.ts";
 
-/** These failures strike a disk or its server. If that disk is shared, every node suffers. */
+/** These failures hit a disk or its server. If that disk is shared, every node suffers. */
 const OF_STORAGE: ReadonlySet<FailureKind> = new Set(["disk", "sharedDisk", "diskFull", "diskStall", "storageServer"]);
 
 /** Adds an estimate for each series that has no runs. Only the main designs have the saved figures that it needs. */
@@ -115,14 +115,14 @@ function estimateFailure(topology: Topology, system: System, kind: FailureKind):
   const arrangement = arrangementOf(topology, system);
   const [leader, replica] = arrangement.members;
   const isOfSharedDisk = storageOf(topology, system).keeper === "leader-site" && OF_STORAGE.has(kind);
-  const struck = kind === "replica" ? replica : kind === "zone" || isOfSharedDisk ? leader?.site : leader;
-  const aftermath = aftermathOf(topology, system, arrangement, struck === undefined ? [] : [struck]);
+  const injected = kind === "replica" ? replica : kind === "zone" || isOfSharedDisk ? leader?.site : leader;
+  const impact = impactOf(topology, system, arrangement, injected === undefined ? [] : [injected]);
   const isDestroyed = kind === "disk" || kind === "sharedDisk";
   const restore = isDestroyed ? restoreTimeOf(topology, system) : 0;
   const times = { failover: estimateFailover(topology, system), repair: repairOf(kind, system) };
-  const { recovery, outage } = estimateOutage(topology, system, aftermath, times);
+  const { recovery, outage } = estimateOutage(topology, system, impact, times);
   // A leader that returns with its disk has lost nothing, unless another has taken over meanwhile.
-  const lostTime = isDestroyed || recovery !== "repair" ? estimateLostTime(topology, system, aftermath) : 0;
+  const lostTime = isDestroyed || recovery !== "repair" ? estimateLostTime(topology, system, impact) : 0;
   const losesAll = lostTime === Infinity;
   return {
     down: outage + (recovery === "automatic" ? 0 : restore),

@@ -1,4 +1,4 @@
-/** Turns the aftermath of a loss into an outage and lost writes. */
+/** Turns the impact of a loss into an outage and lost writes. */
 
 import { SECOND, type Duration } from "../../../host/time.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
@@ -6,15 +6,15 @@ import { lossBoundOf } from "../../deployment.ts";
 import { leaderSitesOf, roundTripBetween, sitesOf } from "../../sites/sites.ts";
 import type { System } from "../../system.ts";
 import { failoverTimeoutOf } from "../../timeouts.ts";
-import type { Aftermath } from "./losses.ts";
+import type { Impact } from "./losses.ts";
 
 /** Returns how writes come back and when. The repair ends any outage that would last longer. */
 export function estimateOutage(
   topology: Topology,
   system: System,
-  { recovery, losesLeader }: Aftermath,
+  { recovery, losesLeader }: Impact,
   { failover, repair }: { readonly failover: Duration; readonly repair: Duration },
-): Pick<Aftermath, "recovery"> & { readonly outage: Duration } {
+): Pick<Impact, "recovery"> & { readonly outage: Duration } {
   if (recovery === "unaffected") return { recovery, outage: 0 };
   // A leader that stays only has to notice that its replica is gone.
   const automatic = losesLeader ? failover : timeoutOf(topology, system);
@@ -27,7 +27,7 @@ export function timeoutOf(topology: Topology, system: System): Duration {
 }
 
 /** Returns the time span of the writes that are lost; Infinity for all data. */
-export function estimateLostTime(topology: Topology, system: System, { loses, remaining }: Aftermath): Duration {
+export function estimateLostTime(topology: Topology, system: System, { loses, remaining }: Impact): Duration {
   if (loses !== "last-writes") return loses === "nothing" ? 0 : Infinity;
   const [leader = ""] = leaderSitesOf(system);
   const copies = remaining.filter(({ role }) => role !== "witness");

@@ -8,7 +8,7 @@ import type { System } from "../../system.ts";
 import { durabilityOf } from "../guarantees.ts";
 import { arrangementOf, spreadsLeaders } from "./arrangement.ts";
 
-/** How writes come back: they never stop, the design recovers by itself, a person acts, or only the repair helps. */
+/** How writes come back: they never stop, the design recovers by itself, an operator acts, or only the repair helps. */
 export type Recovery = "unaffected" | "automatic" | "person" | "repair";
 
 /**
@@ -22,22 +22,22 @@ export type Recovery = "unaffected" | "automatic" | "person" | "repair";
  * - `waits`: writes wait for a second copy.
  * - `unknown-newest`: so many copies are missing that none is sure to have the last writes.
  */
-export type Hindrance = "no-copy" | "standby" | "no-majority" | "barred" | "one-copy" | "waits" | "unknown-newest";
+export type Blocker = "no-copy" | "standby" | "no-majority" | "barred" | "one-copy" | "waits" | "unknown-newest";
 
-export interface Aftermath extends Pick<Estimate, "service" | "losesLeader" | "remaining"> {
+export interface Impact extends Pick<Estimate, "service" | "losesLeader" | "remaining"> {
   readonly recovery: Recovery;
-  readonly hindrance: Hindrance | undefined;
+  readonly blocker: Blocker | undefined;
   /** What is gone at worst, if the disks are destroyed too. */
   readonly loses: "nothing" | "last-writes" | "everything";
 }
 
 /** @param lost the names of whole sites, or members of the arrangement */
-export function aftermathOf(
+export function impactOf(
   topology: Topology,
   system: System,
   arrangement: Arrangement,
   lost: readonly (string | Member)[],
-): Aftermath {
+): Impact {
   // If the leaders are spread, the shards that suffer most are those whose leader is at a lost site.
   const sites = lost.filter((each) => typeof each === "string");
   const led = spreadsLeaders(topology, system) ? { ...system, leader: sites } : system;
@@ -46,23 +46,23 @@ export function aftermathOf(
   const [{ keeper, isAwaited }, { failover }] = [storageOf(topology, system), protocolOn(topology, system)];
   // The server of a shared disk stands at the leader's site.
   const losesDisk = keeper === "leader-site" && lost.includes(arrangement.members[0]?.site ?? "");
-  const hindrance = losesDisk ? "no-copy" : findHindrance(topology, system, arrangement, estimate);
+  const blocker = losesDisk ? "no-copy" : findBlocker(topology, system, arrangement, estimate);
   const isOutside = keeper !== "nodes" && !losesDisk;
   const isKept = keepsWrites || (isAwaited && !losesDisk && durabilityOf(topology, []) === "keeps-writes");
-  const loses = hindrance === "no-copy" && !isOutside ? "everything" : isKept ? "nothing" : "last-writes";
-  const isStuck = hindrance !== undefined && hindrance !== "standby" && hindrance !== "one-copy";
-  const common = { hindrance, loses, losesLeader, remaining, service } as const;
+  const loses = blocker === "no-copy" && !isOutside ? "everything" : isKept ? "nothing" : "last-writes";
+  const isStuck = blocker !== undefined && blocker !== "standby" && blocker !== "one-copy";
+  const common = { blocker, loses, losesLeader, remaining, service } as const;
   if (isStuck || (losesLeader && failover === "none")) return { ...common, recovery: "repair", service: undefined };
-  if (!losesLeader && hindrance === undefined) return { ...common, recovery: "unaffected" };
-  return { ...common, recovery: hindrance === "standby" || failover === "operator" ? "person" : "automatic" };
+  if (!losesLeader && blocker === undefined) return { ...common, recovery: "unaffected" };
+  return { ...common, recovery: blocker === "standby" || failover === "operator" ? "person" : "automatic" };
 }
 
-function findHindrance(
+function findBlocker(
   topology: Topology,
   system: System,
   { members, writeQuorum, spansSites }: Arrangement,
   { hasQuorum, canAcknowledge, keepsWrites, losesLeader, remaining, service }: Estimate,
-): Hindrance | undefined {
+): Blocker | undefined {
   if (service === undefined) return "no-copy";
   const [voters, left] = [members.filter(isVoter).length, remaining.filter(isVoter).length];
   if (left === 0) return "standby";
@@ -75,19 +75,19 @@ function findHindrance(
 }
 
 /** Returns what each loss of sites or zones that the system must survive does to a design. */
-export function listAftermaths(topology: Topology, system: System): Aftermath[] {
+export function listImpacts(topology: Topology, system: System): Impact[] {
   const arrangement = arrangementOf(topology, system);
-  return lossesOf(system).map((sites) => aftermathOf(topology, system, arrangement, sites));
+  return lossesOf(system).map((sites) => impactOf(topology, system, arrangement, sites));
 }
 
 /** Returns what the failure of the leader's machine does to a design. */
-export function aftermathOfLeader(topology: Topology, system: System): Aftermath {
+export function impactOfLeader(topology: Topology, system: System): Impact {
   const arrangement = arrangementOf(topology, system);
-  return aftermathOf(topology, system, arrangement, arrangement.members.slice(0, 1));
+  return impactOf(topology, system, arrangement, arrangement.members.slice(0, 1));
 }
 
 /** Whether all copies that acknowledge a write may be at a site or in a zone whose loss the system must survive. */
 export function acknowledgesInOneZone(topology: Topology, system: System): boolean {
   if (storageOf(topology, system).keeper === "service") return false;
-  return listAftermaths(topology, system).some(({ loses }) => loses !== "nothing");
+  return listImpacts(topology, system).some(({ loses }) => loses !== "nothing");
 }

@@ -12,7 +12,7 @@ import { readPromiseOf, type Reader } from "../guarantees.ts";
 import { arrangementOf } from "./arrangement.ts";
 import { countWritesIn, estimateLostTime, estimateOutage, timeoutOf } from "./harm.ts";
 import { estimateLatencies, type ClientLatency } from "./latency.ts";
-import { aftermathOf, type Aftermath } from "./losses.ts";
+import { impactOf, type Impact } from "./losses.ts";
 
 export type SiteSource = Extract<Source, "formula" | "simulation">;
 
@@ -21,7 +21,7 @@ export interface ClientFigures extends ClientLatency {
 }
 
 /** What the loss of some sites costs, in the worst of its three ways: without power, cut off, or destroyed. */
-export interface LossFigures extends Pick<Aftermath, "recovery" | "hindrance"> {
+export interface LossFigures extends Pick<Impact, "recovery" | "blocker"> {
   readonly sites: readonly string[];
   /** Whether the needs hold for this loss. They need not if `needs.siteLoss.of` leaves it out. */
   readonly isRequired: boolean;
@@ -94,7 +94,7 @@ export function listLosses(topology: Topology, measurements: Measurements): Loss
       const ways = measured.filter((each) => areSameSites(each.sites, sites));
       const estimate = estimateLoss(topology, system, sites, failover);
       // A simulated node only prefers other leaders, so it would lead rather than wait.
-      const isSimulated = estimate.hindrance !== "barred" && ways.some(({ seed }) => seed !== undefined);
+      const isSimulated = estimate.blocker !== "barred" && ways.some(({ seed }) => seed !== undefined);
       return isSimulated ? withRuns(estimate, ways) : estimate;
     });
 }
@@ -104,20 +104,20 @@ function areSameSites(one: readonly string[], other: readonly string[]): boolean
 }
 
 function estimateLoss(topology: Topology, system: System, sites: readonly string[], failover: Duration): LossFigures {
-  const aftermath = aftermathOf(topology, system, arrangementOf(topology, system), sites);
-  const { recovery, outage } = estimateOutage(topology, system, aftermath, { failover, repair: system.repair.zone });
-  const service = recovery === "repair" ? undefined : aftermath.service;
-  const lostTime = estimateLostTime(topology, system, aftermath);
+  const impact = impactOf(topology, system, arrangementOf(topology, system), sites);
+  const { recovery, outage } = estimateOutage(topology, system, impact, { failover, repair: system.repair.zone });
+  const service = recovery === "repair" ? undefined : impact.service;
+  const lostTime = estimateLostTime(topology, system, impact);
   const served = service?.sites.filter(({ site, share }) => share > 0 || site === service.leader) ?? [];
   return {
     sites,
     isRequired: lossesOf(system).some((each) => areSameSites(each, sites)),
     recovery,
-    hindrance: aftermath.hindrance,
+    blocker: impact.blocker,
     outage,
     lost: countWritesIn(lostTime, system),
     lostTime,
-    mayLose: aftermath.loses !== "nothing",
+    mayLose: impact.loses !== "nothing",
     leader: service?.leader,
     clients: served.map(({ site, write }) => ({ site, write })),
     source: "formula",

@@ -2,7 +2,7 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { hasCopy, copyAt, type CopyRecord, type CopyChange } from "../../facts/copy-record.ts";
 import { findCopies } from "../../facts/find-copies.ts";
-import type { Insides } from "../../facts/insides.ts";
+import type { StateSamples } from "../../facts/state-samples.ts";
 import { is, recordsIn, isHeard, type StoryRecord } from "../../facts/events.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
@@ -13,7 +13,7 @@ import type { Story, StoryStep } from "../story.ts";
 import type { Heard } from "../missed/facts.ts";
 
 /** The copies of a write, with the stores of its group and the links that were cut. */
-export interface RecordedWrite extends Pick<Insides, "stores" | "cuts"> {
+export interface RecordedWrite extends Pick<StateSamples, "stores" | "cuts"> {
   readonly record: CopyRecord;
   readonly group: number | undefined;
 }
@@ -58,10 +58,10 @@ export async function recordWrite(
     return undefined;
   const [group = scope.group] = groups as Set<number | undefined>;
   const isUnique = value !== null && equal.length === 0;
-  const { records, insides } = await run.sampledUntil(end.event);
-  const { changes, stores, hasGap } = findCopies({ records, insides }, { key, value, group, isUnique }, end.event);
-  if (hasGap || (stores.length === 0 && insides.stores.length > 0)) return undefined;
-  if (!showsValues(run, insides, end.time) || (!isUnique && !changes.some(hasCopy))) return "unknown";
+  const { records, stateSamples } = await run.sampledUntil(end.event);
+  const { changes, stores, hasGap } = findCopies({ records, stateSamples }, { key, value, group, isUnique }, end.event);
+  if (hasGap || (stores.length === 0 && stateSamples.stores.length > 0)) return undefined;
+  if (!showsValues(run, stateSamples, end.time) || (!isUnique && !changes.some(hasCopy))) return "unknown";
   // A design may nest a value in an entry, where the samples do not find it.
   const isUnsampled = (each: StoryRecord): boolean =>
     is(each, "log-appended", "values-saved") &&
@@ -70,7 +70,7 @@ export async function recordWrite(
   if (isUnique && past.some(isUnsampled)) return "unknown";
   const hosts = [...scope.hosts, ...stores.map(({ host }) => host)];
   const nodes = run.machines.nodes.filter((node) => hosts.includes(node));
-  return { record: { key, value, changes, nodes }, stores, cuts: insides.cuts, group };
+  return { record: { key, value, changes, nodes }, stores, cuts: stateSamples.cuts, group };
 }
 
 /** Returns the changes of registers that had been invoked by a time. */
@@ -79,7 +79,7 @@ export function writesUntil({ operations }: ToldRun, time: number): RecordedOper
 }
 
 /** Whether the design keeps its values where they are recorded. Only then does a missing copy mean anything. */
-function showsValues({ operations }: ToldRun, { stores }: Insides, until: number): boolean {
+function showsValues({ operations }: ToldRun, { stores }: StateSamples, until: number): boolean {
   const entries = stores.flatMap((store) => store.entries);
   const logged = entries.flatMap(([, pairs]) => pairs);
   const known = new Set<unknown>(

@@ -20,7 +20,7 @@ import { classifyCrash, isDown } from "../../facts/outages.ts";
 /** How many losses of one node have steps. "Why" tells the first, and its sentence about the experiment names all. */
 const MAX_TOLD = 2;
 
-export interface FilesTrail {
+export interface FilesChain {
   readonly clues: readonly Clue[];
   /** Present only if an experiment has proved it. */
   readonly why: Fact | undefined;
@@ -50,7 +50,7 @@ interface Inquiry extends Subject {
   readonly change: StoredChange | undefined;
 }
 
-export async function explainFiles(run: ToldRun, subject: Subject): Promise<FilesTrail> {
+export async function explainFiles(run: ToldRun, subject: Subject): Promise<FilesChain> {
   const { finding, at, missed, witness } = subject;
   // If a read has shown a change too early, the marked step comes before the loss.
   const end = (at === witness ? run.trace.records.at(-1) : at) ?? at;
@@ -106,7 +106,7 @@ function listCrashes({ past, end, finding, change }: Inquiry): StoryRecord[] {
   return past.filter((record) => isDown(record) && record.time < end.time && (isOfData || record.time >= since));
 }
 
-async function tellCulprits(inquiry: Inquiry, { losses, sparesLater }: ProvenLosses): Promise<FilesTrail> {
+async function tellCulprits(inquiry: Inquiry, { losses, sparesLater }: ProvenLosses): Promise<FilesChain> {
   const { run, change, witness } = inquiry;
   const all = losses.map((loss) => describeLoss(run, loss, change, witness));
   const blamesRecovery = ({ fact }: ToldLoss): boolean => fact.reliance === undefined;
@@ -154,7 +154,7 @@ function describeSpared(run: ToldRun, { loss: { at, unit, effects }, call }: Tol
  * @param result what the experiments have shown
  * @param suspected the steps of a loss that they have neither proved nor ruled out
  */
-function tellFacts(inquiry: Inquiry, result: Experiment | undefined, suspected: readonly Clue[] = []): FilesTrail {
+function tellFacts(inquiry: Inquiry, result: Experiment | undefined, suspected: readonly Clue[] = []): FilesChain {
   const { run, finding, at, change, end, witness } = inquiry;
   const crashes = listCrashes(inquiry);
   const isNeedless = result?.outcome === "needless";

@@ -21,7 +21,7 @@ import type { ToldRun } from "../told-run.ts";
 import { callClue, describeGivingUp, listWrites, showPath, showsService, type StoredChange } from "./stored-change.ts";
 import type { Damage, FailedCall } from "./facts.ts";
 
-/** The errors with which a disk refuses a call although no fault has struck that call. */
+/** The errors with which a disk refuses a call although no fault has hit that call. */
 const REFUSALS: ReadonlySet<unknown> = new Set(["ENOSPC", "EFBIG"]);
 const MAX_LAST_CALLS = 2;
 

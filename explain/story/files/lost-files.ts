@@ -1,4 +1,4 @@
-import type { StrikeReport } from "../../../runs/faults/fault-report.ts";
+import type { InjectionReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
 import { eventAt, Weight, type Clue } from "../clues.ts";
@@ -28,7 +28,7 @@ export function lossesAt(run: Pick<ToldRun, "trace">, { host, time }: StoryRecor
  */
 export function lostFileClues(
   run: ToldRun,
-  strikes: readonly StrikeReport[],
+  injections: readonly InjectionReport[],
   at: StoryRecord | undefined,
   isRelevant: (loss: StoryRecord) => boolean,
 ): Clue[] {
@@ -38,7 +38,7 @@ export function lostFileClues(
   const crashes = past
     .filter((crash) => is(crash, "disk-crashed"))
     .filter(({ host, time }) =>
-      strikes.some(({ hosts, from, to }) => hosts.includes(host) && from <= time && time <= to),
+      injections.some(({ hosts, from, to }) => hosts.includes(host) && from <= time && time <= to),
     )
     .filter((crash) => starts.some(({ host, index }) => host === crash.host && index > crash.index))
     .filter((crash) => !replaced.some(({ host, time }) => host === crash.host && time === crash.time))

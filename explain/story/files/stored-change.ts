@@ -7,7 +7,7 @@ import { findAdapterResult } from "../answering-node.ts";
 import { clueAt, endOf, stepAt, Weight, type Clue } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import { writtenBy } from "../../facts/observations.ts";
-import { listOrigins } from "../trails/old-read.ts";
+import { listOrigins } from "../chains/old-read.ts";
 import type { GivingUp } from "./facts.ts";
 
 /** The change that a finding misses, and what the nodes did to their files for it. */

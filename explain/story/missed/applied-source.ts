@@ -9,8 +9,8 @@ import { hasPayload, is, namesKey, recordsIn, isFromCache, type StoryRecord } fr
 import { includes, isOn, replicaOf, type Holding as HeldVersion } from "../../facts/lineage.ts";
 import { isLeading } from "../../facts/leaders.ts";
 import { effectsOf, isAt, writtenBy } from "../../facts/observations.ts";
-import { listModelReigns, reignAt } from "../../facts/reigns.ts";
-import { clueAt, Weight, type Clue, type Trail } from "../clues.ts";
+import { listModelLeaderships, leadershipAt } from "../../facts/leaderships.ts";
+import { clueAt, Weight, type Clue, type CausalChain } from "../clues.ts";
 import { exchangeOf } from "../copies/record-write.ts";
 import { changeClues, commandsIn } from "../steps/shard-steps.ts";
 import { findStoppedMessages, stoppedClue } from "../steps/stopped-messages.ts";
@@ -29,7 +29,7 @@ import { takeoverOf } from "./takeovers.ts";
 const LOG_LOSSES = ["log-truncated", "log-reset", "rewound"] as const;
 const DATA_LOSSES = [...LOG_LOSSES, "full-sync-installed", "copy-unusable", "disk-was-lost"] as const;
 
-export async function followVersions(run: ToldRun, missed: VersionMiss): Promise<Trail> {
+export async function followVersions(run: ToldRun, missed: VersionMiss): Promise<CausalChain> {
   const { lineage, change, at } = missed;
   const version = lineage.versionBy(change);
   if (version?.record === undefined) return explainUnstored(run, missed);
@@ -41,17 +41,17 @@ export async function followVersions(run: ToldRun, missed: VersionMiss): Promise
     value: valueOfVersion(lineage, version),
   } as const;
   const stored = { ...missed, run, first, name };
-  const trail = missedInMove(stored) ?? explainStored(stored, await createMiss(stored));
+  const chain = missedInMove(stored) ?? explainStored(stored, await createMiss(stored));
   // A writer that waits for the object store applies a change after its upload, and its standby fetches it from there.
   const upload = chainBehind(run.trace, first).find((record) => is(record, "log-uploaded"));
-  const clues = [...storeClue(lineage, version, Weight.ESSENTIAL), ...trail.clues, ...clueAt(upload, Weight.IMPORTANT)];
+  const clues = [...storeClue(lineage, version, Weight.ESSENTIAL), ...chain.clues, ...clueAt(upload, Weight.IMPORTANT)];
   // The causes speak of what nodes had applied, which the entries of a user's log do not show.
   return first.data.database === LOG_DIRECTORY && is(at, "client-answered")
     ? { clues, why: undefined }
-    : { ...trail, clues };
+    : { ...chain, clues };
 }
 
-function explainUnstored(run: ToldRun, { lineage, change }: VersionMiss): Trail {
+function explainUnstored(run: ToldRun, { lineage, change }: VersionMiss): CausalChain {
   const effect = effectsOf(change).findLast((each) => isAt(each, lineage.place));
   // A record that cannot be read may be this very change, such as a design's own mark for a deletion. So may an equal one.
   const mayBeStored = lineage.holdings.some(
@@ -78,8 +78,8 @@ async function createMiss(stored: StoredMiss): Promise<Miss> {
   const { group } = replicaOf(first);
   const roles = group === undefined ? await run.fieldsUntil(at.event, "roles") : [];
   const demotions = roles.filter(({ after }) => !isLeading(after));
-  const reigns = listModelReigns(run.trace.records, group, demotions);
-  const leads = (record: StoryRecord): boolean => reignAt(reigns, record.host, record) !== undefined;
+  const leaderships = listModelLeaderships(run.trace.records, group, demotions);
+  const leads = (record: StoryRecord): boolean => leadershipAt(leaderships, record.host, record) !== undefined;
   const decide = (exchange: Exchange | undefined) =>
     exchange && findAnswer(run, exchange, leads, ({ data }) => data.aboutKey === name.key);
   const isCompared = !is(at, "client-answered");
@@ -94,7 +94,7 @@ async function createMiss(stored: StoredMiss): Promise<Miss> {
     change,
     name,
     stores: run.machines.nodes.filter((node) => hosts.has(node)),
-    reigns,
+    leaderships,
     at: (store, record) => findHolding(stored, store, record),
   };
   const isAcknowledged = change.outcome === "ok" && change.completed <= since;
@@ -150,7 +150,7 @@ function findHolding(stored: StoredMiss, host: string, at: StoryRecord): Holding
   return { host, state: "lost", loss: { ...loss, how: wipe ? "wipe" : how === "copied" ? "new-data" : "restart" } };
 }
 
-function explainStored(stored: StoredMiss, miss: Miss): Trail {
+function explainStored(stored: StoredMiss, miss: Miss): CausalChain {
   const { run, lineage, change, first, since, name } = stored;
   const cause = findCause(miss);
   const { kind, leader, turn } = cause;
@@ -169,7 +169,7 @@ function explainStored(stored: StoredMiss, miss: Miss): Trail {
     return fromFiles({ ...stored, host }, obstacles);
   const unsent = kind === "never-arrived" ? describeUnsent(stored, host) : undefined;
   const reason = unsent ?? findUnkept(miss, cause);
-  const without = leader && takeoverOf(miss.holdings.reigns, leader, name);
+  const without = leader && takeoverOf(miss.holdings.leaderships, leader, name);
   // A replica that merely lags differs too, and a read need not include a change that came after its beginning.
   const isOpen =
     kind === "never-arrived" ? obstacles.length === 0 && !reason : kind === "read-without" && first.time > since;
@@ -232,7 +232,7 @@ function isBroken(record: StoryRecord, from: string, to: string): boolean {
 const LOOKS: ReadonlySet<string> = new Set<TraceKind>(["manifest-read", "epoch-followed"]);
 
 /** Explains a miss on a shared disk. The replica stores nothing, so what matters is which files it read, and when. */
-function fromFiles({ run, host, first, at, since, name: change }: StoredMiss, obstacles: Clue[]): Trail {
+function fromFiles({ run, host, first, at, since, name: change }: StoredMiss, obstacles: Clue[]): CausalChain {
   const past = recordsIn(run, 0, at.time);
   const own = past.filter((record) => record.host === host);
   const looked = own.findLast(({ data }) => LOOKS.has(data.kind));
@@ -253,24 +253,24 @@ function fromFiles({ run, host, first, at, since, name: change }: StoredMiss, ob
     cached: misled && misled.time - Number(misled.data.age) < flushedAt,
     "older-files": flushedAt <= since,
   };
-  const trail = (how: OldFiles, ...clues: Clue[][]): Trail => ({
+  const chain = (how: OldFiles, ...clues: Clue[][]): CausalChain => ({
     clues: [...clues.flat(), ...clueAt(looked?.data.files === "" ? undefined : looked, Weight.HELPFUL), ...obstacles],
     why: (isShown[how] ?? first.time <= since) ? { kind: "old-files", how, ...about } : undefined,
     cause: { kind: how },
   });
-  if (misled?.data.kind === "table-missing") return trail("table-skipped", clueAt(misled, Weight.ESSENTIAL));
+  if (misled?.data.kind === "table-missing") return chain("table-skipped", clueAt(misled, Weight.ESSENTIAL));
   const hasLooked = own.some(
     ({ data, time }) =>
       data.kind === "message-delivered" && run.machines.disks.includes(data.from) && time > first.time,
   );
-  if (!hasLooked) return trail("not-looked", checked);
+  if (!hasLooked) return chain("not-looked", checked);
   if (began !== undefined && began.host !== host && Number(followed?.data.epoch ?? 1) < Number(began.data.epoch))
-    return trail("old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
-  if (misled !== undefined) return trail("cached", clueAt(misled, Weight.ESSENTIAL));
-  if ((asked?.time ?? 0) < first.time) return trail("not-looked", checked);
+    return chain("old-epoch", clueAt(followed, Weight.ESSENTIAL), clueAt(began, Weight.ESSENTIAL));
+  if (misled !== undefined) return chain("cached", clueAt(misled, Weight.ESSENTIAL));
+  if ((asked?.time ?? 0) < first.time) return chain("not-looked", checked);
   // That a write is in no table yet explains nothing if the replica reads the log too.
-  if (own.some((record) => fileIn(record)?.endsWith(".log") === true)) return trail("log-behind", checked);
-  return trail(
+  if (own.some((record) => fileIn(record)?.endsWith(".log") === true)) return chain("log-behind", checked);
+  return chain(
     flushedAt > (asked?.time ?? 0) ? "only-in-log" : "older-files",
     checked,
     clueAt(flushed, Weight.IMPORTANT, { kind: "in-table", host: first.host, change }),

@@ -4,9 +4,9 @@ import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts"
 import { sendingOf } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { isDown } from "../../facts/outages.ts";
-import { reignAt, type Reign } from "../../facts/reigns.ts";
+import { leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { contentAt, receivedAt } from "../arrival.ts";
-import type { Trail } from "../clues.ts";
+import type { CausalChain } from "../clues.ts";
 import type { Fact, FactOf } from "../fact.ts";
 import { showPath } from "../files/stored-change.ts";
 import { findBearing } from "../steps/stopped-messages.ts";
@@ -63,7 +63,7 @@ export function explainMiss(miss: Miss, found: MissCause, insight: Insight): Con
   };
 }
 
-export function toWhy({ fact, isCause, cause }: Conclusion): Omit<Trail, "clues"> {
+export function toWhy({ fact, isCause, cause }: Conclusion): Omit<CausalChain, "clues"> {
   if (fact === undefined) return { why: undefined };
   return isCause ? { why: fact, cause } : { why: undefined, facts: [fact] };
 }
@@ -84,7 +84,7 @@ export function groupHoldings({ trace }: ToldRun, holdings: readonly Holding[], 
   );
 }
 
-function explainTakeover(miss: Miss, found: MissCause, leader: Reign, insight: Insight): Explanation {
+function explainTakeover(miss: Miss, found: MissCause, leader: Leadership, insight: Insight): Explanation {
   const { holdings, promise } = miss;
   const { host, begin } = leader;
   const isBeforePromise = begin.index < promise.answer.index;
@@ -119,7 +119,7 @@ function explainAnswer(miss: Miss, { kind, holding }: MissCause, insight: Insigh
   if (isCompared) return { cause: undefined, outcome: [shown] };
   // A lag does not explain a change that is still missing at the end of a run.
   const [heard, early] = miss.isLasting ? [] : [insight.heard, isHeld(holding) ? findNewLeader(miss) : undefined];
-  const reader = findDeposed(holdings.reigns, answer, "answered");
+  const reader = findDeposed(holdings.leaderships, answer, "answered");
   if (reader) return { cause: reader, outcome: heard ? [heard] : [] };
   const unbacked = isReplicated(holdings, promise.reply) ? undefined : (promiser ?? findEarlyConfirmation(miss));
   // A store that has only received a change may have refused it.
@@ -153,15 +153,15 @@ function findEarlyConfirmation({ run, holdings, promise, promisedBy }: Miss): Ca
 }
 
 function findPromiser({ holdings, promise, promisedBy }: Miss) {
-  return promisedBy === "applied" ? undefined : findDeposed(holdings.reigns, promise, promisedBy);
+  return promisedBy === "applied" ? undefined : findDeposed(holdings.leaderships, promise, promisedBy);
 }
 
 /** Returns undefined unless another node has led the epoch of the promise too, before a leader of a later one. */
-function findSharedEpoch({ run, holdings: { reigns }, promise }: Miss, leader: Reign): Cause | undefined {
-  const own = reignAt(reigns, promise.host, promise.request);
+function findSharedEpoch({ run, holdings: { leaderships }, promise }: Miss, leader: Leadership): Cause | undefined {
+  const own = leadershipAt(leaderships, promise.host, promise.request);
   if (own?.epoch === undefined || own.epoch === leader.epoch) return undefined;
   const { host, epoch } = own;
-  const other = reigns.find(
+  const other = leaderships.find(
     (each) => each.epoch === epoch && each.host !== host && each.begin.index < leader.begin.index,
   );
   if (other === undefined) return undefined;
@@ -171,7 +171,7 @@ function findSharedEpoch({ run, holdings: { reigns }, promise }: Miss, leader: R
 
 /** A successor is new until it has completed a change of its own. */
 function findNewLeader({ run, holdings, promise, answer: { host, request, answer } }: Miss): Cause | undefined {
-  const begun = reignAt(holdings.reigns, host, answer)?.begin.time ?? -1;
+  const begun = leadershipAt(holdings.leaderships, host, answer)?.begin.time ?? -1;
   const hasChanged = run.operations.some(
     ({ readOnly, outcome, invoked, completed }) =>
       !readOnly && outcome === "ok" && invoked > begun && completed < request.time,
@@ -179,7 +179,7 @@ function findNewLeader({ run, holdings, promise, answer: { host, request, answer
   // A node that has only restarted, with no other leader in between, has more likely forgotten the change.
   const isSuccessor =
     host !== promise.host ||
-    holdings.reigns.some(
+    holdings.leaderships.some(
       (each) => each.host !== host && each.begin.time > holdings.change.invoked && each.begin.time < begun,
     );
   return begun > holdings.change.invoked && isSuccessor && !hasChanged
@@ -188,7 +188,7 @@ function findNewLeader({ run, holdings, promise, answer: { host, request, answer
 }
 
 /** A protocol need not protect a change that only a minority had at its promise, so the votes are then not the cause. */
-function findVotes({ run, holdings, promise }: Miss, leader: Reign): Cause | undefined {
+function findVotes({ run, holdings, promise }: Miss, leader: Leadership): Cause | undefined {
   const { host, begin } = leader;
   if (2 * listHoldings(holdings, promise.reply).filter(isHeld).length <= holdings.stores.length) return undefined;
   const votes = listSupport(run, leader).flatMap((vote) => {

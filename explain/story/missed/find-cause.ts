@@ -2,7 +2,7 @@
 import type { CauseKind } from "../../../scenarios/remedies.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { resumesOldEpoch } from "../../facts/leaders.ts";
-import { findReplacement, findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
+import { findReplacement, findSuccessor, leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { isService } from "../../facts/traffic.ts";
 import type { StoryCause } from "../story.ts";
 import { isHeld, isLacked, listHoldings, type Holding, type Holdings, type Miss } from "./holdings.ts";
@@ -12,7 +12,7 @@ export interface MissCause extends StoryCause {
   readonly holding: Holding;
   /** The takeover without the change, or else the answer without it. */
   readonly turn: StoryRecord;
-  readonly leader?: Reign | undefined;
+  readonly leader?: Leadership | undefined;
   /** The stores that had lost their copies by then. */
   readonly losers: readonly Holding[];
 }
@@ -21,9 +21,10 @@ export function findCause(miss: Miss): MissCause {
   const { holdings, promise, promisedBy, answer, shownAt } = miss;
   const promised = listHoldings(holdings, promise.reply);
   const isCommitted =
-    isReplicated(holdings, promise.reply) && listNewReigns(miss).some(({ begin }) => begin.index > promise.reply.index);
+    isReplicated(holdings, promise.reply) &&
+    listNewLeaderships(miss).some(({ begin }) => begin.index > promise.reply.index);
   const isShownEarly = promisedBy === "returned" && holdings.change.completed > promise.reply.time && !isCommitted;
-  const conclude = (kind: CauseKind, host: string, turn: StoryRecord, leader?: Reign): MissCause => {
+  const conclude = (kind: CauseKind, host: string, turn: StoryRecord, leader?: Leadership): MissCause => {
     const losers = listHoldings(holdings, turn).filter(({ loss }) => loss !== undefined);
     return { kind, isShownEarly, holding: holdings.at(host, turn), turn, leader, losers };
   };
@@ -32,8 +33,8 @@ export function findCause(miss: Miss): MissCause {
   if (promisedBy === "acknowledged" && isGone && holdings.at(promise.host, promise.reply).loss !== undefined)
     return conclude("lost-before-reply", promise.host, promise.reply);
   const own = holdings.at(answer.host, shownAt);
-  const lacking = listNewReigns(miss).filter((reign) => hasLedWithout(miss, reign));
-  const takeovers = holdings.reigns.map(({ begin }) => begin);
+  const lacking = listNewLeaderships(miss).filter((leadership) => hasLedWithout(miss, leadership));
+  const takeovers = holdings.leaderships.map(({ begin }) => begin);
   const leader = lacking.find(({ begin }) => !resumesOldEpoch(begin, takeovers)) ?? lacking[0];
   // A store whose copy has outlasted that leader has a reason of its own to answer without it.
   if (leader === undefined || own.state === "applied" || own.isOnlyLogged === true)
@@ -45,10 +46,10 @@ export function findCause(miss: Miss): MissCause {
   return conclude(kind, leader.host, leader.begin, leader);
 }
 
-/** Returns the reigns that began between the change and the answer, and the one that had replaced its promiser's. */
-export function listNewReigns({ holdings: { reigns, change }, promise, answer }: Miss): Reign[] {
-  const replacement = reignAt(reigns, promise.host, promise.request) && findSuccessor(reigns, promise);
-  return reigns.filter(
+/** Returns the leaderships that began between the change and the answer, and the one that had replaced its promiser's. */
+export function listNewLeaderships({ holdings: { leaderships, change }, promise, answer }: Miss): Leadership[] {
+  const replacement = leadershipAt(leaderships, promise.host, promise.request) && findSuccessor(leaderships, promise);
+  return leaderships.filter(
     (each) => each === replacement || (each.begin.time >= change.invoked && each.begin.index < answer.answer.index),
   );
 }
@@ -62,9 +63,9 @@ export function isReplicated(holdings: Holdings, at: StoryRecord): boolean {
 }
 
 /** A leader may get a change after its takeover: one that was still under way, or one that it recovers from the others. */
-function hasLedWithout({ holdings, promise: { reply }, answer: { answer } }: Miss, reign: Reign): boolean {
-  const { host, begin, end = answer } = reign;
-  if (end.index < reply.index || findReplacement(holdings.reigns, reign, reply) !== undefined) return false;
+function hasLedWithout({ holdings, promise: { reply }, answer: { answer } }: Miss, leadership: Leadership): boolean {
+  const { host, begin, end = answer } = leadership;
+  if (end.index < reply.index || findReplacement(holdings.leaderships, leadership, reply) !== undefined) return false;
   const first = holdings.at(host, begin.index > reply.index ? begin : reply);
   const last = holdings.at(host, end.index < answer.index ? end : answer);
   const hasStored = ["synced", "unsynced", "applied", "pending"].includes(last.state);

@@ -2,7 +2,7 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import type { CrashKind } from "../../facts/outages.ts";
-import type { Reign } from "../../facts/reigns.ts";
+import type { Leadership } from "../../facts/leaderships.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Change } from "../fact.ts";
 
@@ -51,7 +51,7 @@ export interface Holdings {
   /** What facts call the change. */
   readonly name: Change;
   readonly stores: readonly string[];
-  readonly reigns: readonly Reign[];
+  readonly leaderships: readonly Leadership[];
   at(host: string, record: StoryRecord): Holding;
 }
 

@@ -1,4 +1,4 @@
-import { clueAt, Weight, type Trail } from "../clues.ts";
+import { clueAt, Weight, type CausalChain } from "../clues.ts";
 import { namesKey, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { includes, replicaOf, type Lineage, type Version } from "../../facts/lineage.ts";
 import { arrivalsOf, commandsIn, moveClues } from "../steps/shard-steps.ts";
@@ -8,14 +8,14 @@ import type { ToldRun } from "../told-run.ts";
 import type { Change, FactOf } from "../fact.ts";
 
 /** Explains a miss by the moves of its key between groups: one left the change behind, or a former owner answered. */
-export function missedInMove(miss: StoredMiss): Trail | undefined {
+export function missedInMove(miss: StoredMiss): CausalChain | undefined {
   const { run, lineage, first, at } = miss;
   if (replicaOf(first).group === undefined) return undefined;
   const commands = commandsIn(recordsIn(run, 0, at.time));
   const arrivals = arrivalsOf(commands, lineage.place.key);
   for (const arrival of arrivals) {
-    const trail = explainLossInMove(miss, commands, arrival);
-    if (trail !== undefined) return trail;
+    const chain = explainLossInMove(miss, commands, arrival);
+    if (chain !== undefined) return chain;
   }
   return explainFormerOwner(miss, commands, arrivals);
 }
@@ -24,7 +24,7 @@ function explainLossInMove(
   miss: StoredMiss,
   commands: readonly StoryRecord[],
   arrival: StoryRecord,
-): Trail | undefined {
+): CausalChain | undefined {
   const { lineage, change, first } = miss;
   const { group: other, procedure } = arrival.data;
   const steps = commands.filter(({ data }) => data.procedure === procedure);
@@ -68,7 +68,7 @@ function blameGroup(
   { host, name: change }: Pick<StoredMiss, "host" | "name">,
   group: unknown,
   other: unknown,
-): Omit<Trail, "clues"> {
+): Omit<CausalChain, "clues"> {
   const groups = { group: String(group), otherGroup: String(other) };
   return how
     ? { why: { kind: "wrong-group", how, host, change, ...groups }, cause: { kind: how } }
@@ -86,7 +86,7 @@ function explainFormerOwner(
   { run, lineage, change, first, host, shown, since, at, name }: StoredMiss,
   commands: readonly StoryRecord[],
   arrivals: readonly StoryRecord[],
-): Trail | undefined {
+): CausalChain | undefined {
   const { key } = lineage.place;
   const arrival = arrivals.at(-1);
   const owner = arrival?.data.group ?? replicaOf(first).group;

@@ -6,8 +6,8 @@ import type { StoryRecord } from "../../facts/events.ts";
 import type { Exchange } from "../../facts/exchanges.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { classifyCrash } from "../../facts/outages.ts";
-import { listModelReigns } from "../../facts/reigns.ts";
-import { toChange, type Trail } from "../clues.ts";
+import { listModelLeaderships } from "../../facts/leaderships.ts";
+import { toChange, type CausalChain } from "../clues.ts";
 import {
   exchangeOf,
   listSenders,
@@ -30,8 +30,8 @@ export interface MissedWrite {
   readonly witness?: RecordedOperation | undefined;
 }
 
-/** Returns undefined if the samples cannot explain the read, and a trail without a cause if some copies are unknown. */
-export async function followSamples(run: ToldRun, missed: MissedWrite): Promise<Trail | undefined> {
+/** Returns undefined if the samples cannot explain the read, and a causal chain without a cause if some copies are unknown. */
+export async function followSamples(run: ToldRun, missed: MissedWrite): Promise<CausalChain | undefined> {
   const { read, write } = missed;
   if (write.key === undefined || writtenBy(write) === undefined || write.by === "preparation") return undefined;
   const witness = write.outcome === "ok" && write.completed <= read.invoked ? undefined : missed.witness;
@@ -56,7 +56,7 @@ export async function followSamples(run: ToldRun, missed: MissedWrite): Promise<
     change: write,
     name: toChange(record),
     stores: record.nodes,
-    reigns: listModelReigns(run.trace.records, group, demotions),
+    leaderships: listModelLeaderships(run.trace.records, group, demotions),
     at: (host, { event }) => findHolding(run, missed, recorded, copyAt(record, host, event)),
   };
   const promisedBy = witness === undefined ? "acknowledged" : "returned";

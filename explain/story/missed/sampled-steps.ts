@@ -11,7 +11,7 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { isReplicated } from "./find-cause.ts";
 import type { Answer, Holdings } from "./holdings.ts";
 import type { Fact } from "../fact.ts";
-import type { Reign } from "../../facts/reigns.ts";
+import type { Leadership } from "../../facts/leaderships.ts";
 import { takeoverOf } from "./takeovers.ts";
 
 /** An answer, with the record in which its client gets it. */
@@ -39,11 +39,11 @@ const MAX_PROMPT_REPLY = 20_000_000;
 /** Returns the changes of the copies, and the takeovers, truncations and decisions that came before their loss. */
 export function copyClues(run: ToldRun, followed: FollowedCopies): Clue[] {
   const { record, holdings, promise, answer, takeover, group } = followed;
-  const takeovers = holdings.reigns.map(({ begin }) => begin).filter(({ index }) => index < answer.reply.index);
+  const takeovers = holdings.leaderships.map(({ begin }) => begin).filter(({ index }) => index < answer.reply.index);
   const stated = (at: StoryRecord, fact: Fact, weight: number = Weight.ESSENTIAL) => stepAt(at, weight, fact);
   const describeTakeover = (at: StoryRecord): Fact => {
-    const reign = holdings.reigns.find(({ begin }) => begin === at) as Reign;
-    return takeoverOf(holdings.reigns, reign, at === takeover ? holdings.name : undefined);
+    const leadership = holdings.leaderships.find(({ begin }) => begin === at) as Leadership;
+    return takeoverOf(holdings.leaderships, leadership, at === takeover ? holdings.name : undefined);
   };
   // What follows the first takeover without a copy only spreads the loss.
   const last = Math.max(takeover?.event ?? answer.reply.event, promise.reply.event);

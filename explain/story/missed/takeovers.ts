@@ -3,27 +3,27 @@ import { contentText } from "../../contents/content-text.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
-import { findStepDown, findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
+import { findStepDown, findSuccessor, leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { contentAt } from "../arrival.ts";
 import type { Change, FactOf } from "../fact.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Deposed, Lead, TookOver } from "./facts.ts";
 import type { Answer } from "./holdings.ts";
 
-export function leadOf({ epoch, begin }: Reign): Lead {
+export function leadOf({ epoch, begin }: Leadership): Lead {
   return { kind: "lead", epoch, isTerm: "term" in begin.data, isPrimary: is(begin, "epoch-began") };
 }
 
 /** @param lacks the story's change, if the new leader does not have it */
-export function takeoverOf(reigns: readonly Reign[], reign: Reign, lacks?: Change): TookOver {
-  const { host, epoch, begin } = reign;
-  const former = reigns.filter((each) => each.host === host && each.begin.index < begin.index);
+export function takeoverOf(leaderships: readonly Leadership[], leadership: Leadership, lacks?: Change): TookOver {
+  const { host, epoch, begin } = leadership;
+  const former = leaderships.filter((each) => each.host === host && each.begin.index < begin.index);
   const isAgain = former.some((each) => each.end === begin || (epoch !== undefined && each.epoch === epoch));
-  return { kind: "took-over", host, leader: leadOf(reign), isAgain, lacks, rivals: [] };
+  return { kind: "took-over", host, leader: leadOf(leadership), isAgain, lacks, rivals: [] };
 }
 
 /** Returns the arrival after which a node took over, and those of its kind since the node has asked for that one. */
-export function listSupport(run: ToldRun, { host, begin }: Reign): StoryRecord[] {
+export function listSupport(run: ToldRun, { host, begin }: Leadership): StoryRecord[] {
   const trigger = arrivalBehind(run.trace, begin);
   if (trigger === undefined || run.machines.clients.includes(String(trigger.data.from))) return [];
   const request = arrivalBehind(run.trace, sendingOf(run, trigger));
@@ -36,7 +36,7 @@ export function listSupport(run: ToldRun, { host, begin }: Reign): StoryRecord[]
 }
 
 /** Returns undefined unless the answer upon which a node took over was sent before its last request of that type. */
-export function findOutdatedAnswer(run: ToldRun, { host, begin }: Reign): FactOf<"outdated-answer"> | undefined {
+export function findOutdatedAnswer(run: ToldRun, { host, begin }: Leadership): FactOf<"outdated-answer"> | undefined {
   const trigger = arrivalBehind(run.trace, begin);
   // Only a vote is bound to one request. A late reply to a heartbeat may rightly appoint a leader.
   if (trigger === undefined || readVote(run, trigger) !== true) return undefined;
@@ -67,16 +67,20 @@ export function readVote(run: ToldRun, answer: StoryRecord): boolean | undefined
 }
 
 /** Returns undefined unless a node answered as a replaced leader, or after it had given up the lead in which it was asked. */
-export function findDeposed(reigns: readonly Reign[], given: Answer, act: Deposed["act"]): Deposed | undefined {
+export function findDeposed(
+  leaderships: readonly Leadership[],
+  given: Answer,
+  act: Deposed["act"],
+): Deposed | undefined {
   const { host, request, answer } = given;
-  const [former, reign] = [reignAt(reigns, host, request), reignAt(reigns, host, answer)];
-  const [successor, deposed] = [findSuccessor(reigns, given), { kind: "deposed", host, act } as const];
-  if (reign !== undefined && successor !== undefined) {
+  const [former, leadership] = [leadershipAt(leaderships, host, request), leadershipAt(leaderships, host, answer)];
+  const [successor, deposed] = [findSuccessor(leaderships, given), { kind: "deposed", host, act } as const];
+  if (leadership !== undefined && successor !== undefined) {
     const replaced = { successor: successor.host, next: leadOf(successor), age: answer.time - successor.begin.time };
-    return { ...deposed, how: "as-replaced", leader: leadOf(reign), ...replaced };
+    return { ...deposed, how: "as-replaced", leader: leadOf(leadership), ...replaced };
   }
-  if (former === undefined || former === reign) return undefined;
+  if (former === undefined || former === leadership) return undefined;
   const [leader, stepDown] = [leadOf(former), findStepDown(former)];
-  if (reign !== undefined) return { ...deposed, how: "in-later-lead", leader, next: leadOf(reign) };
+  if (leadership !== undefined) return { ...deposed, how: "in-later-lead", leader, next: leadOf(leadership) };
   return stepDown && { ...deposed, how: "after-stepping-down", leader, age: answer.time - stepDown.time };
 }

@@ -14,7 +14,7 @@ export type FaultFact = Readonly<{
   lasted?: number | undefined;
   /** Whether `lasted` is the time for which its machines were down. */
   isDown?: boolean;
-  /** How many further messages it has struck. */
+  /** How many further messages it has hit. */
   others?: number;
 }>;
 
@@ -23,8 +23,8 @@ export type ProgramFact =
   | StatementFact
   | FaultFact
   | Readonly<
-      /** A fault has struck one program, and has spared the others of its machines. */
-      | { kind: "program-struck"; hosts: readonly string[]; program: string; isKilled: boolean }
+      /** A fault has hit one program, and has spared the others of its machines. */
+      | { kind: "program-injected"; hosts: readonly string[]; program: string; isKilled: boolean }
       /** The first of several such events. `lasted` is present if they form a loop. */
       | { kind: "recurring"; event: Fact; count: number; lasted?: number }
       | { kind: "pending"; event: EventFact }

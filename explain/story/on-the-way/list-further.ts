@@ -1,6 +1,6 @@
 /**
  * Completes the story of a finding by one rule: up to its last step, it has the operations on its keys, the crashes
- * and the calls that failed. The rule knows no kind of bug, so it also shows a cause that no trail looks for.
+ * and the calls that failed. The rule knows no kind of bug, so it also shows a cause that no causal chain looks for.
  */
 import { is, recordsIn, findBeginning, type StoryRecord } from "../../facts/events.ts";
 import { clueAt, stepAt, Weight, eventAt, type Clue } from "../clues.ts";
@@ -193,11 +193,11 @@ function nameFailure(record: StoryRecord): string {
   return `${is(record, "sync-failed") ? "fsync-failed" : kind} ${path} ${code}`;
 }
 
-/** A failure does not matter if the finding remains without the faults that were striking its disk. */
+/** A failure does not matter if the finding remains without the faults that were hitting its disk. */
 function mayMatter({ time }: StoryRecord, { scope, faults }: Way): boolean {
-  const active = faults.struck.filter(
-    ({ planned, strike }) =>
-      definitionOf(planned.fault.kind).strikes === "disk" && strike.from <= time && time <= strike.to,
+  const active = faults.injected.filter(
+    ({ planned, injection }) =>
+      definitionOf(planned.fault.kind).injections === "disk" && injection.from <= time && time <= injection.to,
   );
   if (scope === "faults") return active.some((fault) => faults.shown.includes(fault));
   return active.length === 0 || active.some((fault) => faults.needed.includes(fault));

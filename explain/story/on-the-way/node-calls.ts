@@ -100,10 +100,10 @@ function endsOf({ host, data: { from = host, to, peer } }: StoryRecord): [string
 /** Without the fault that has caused it, a failure would make a reader blame one of the faults that are shown. */
 function mayMatter(record: StoryRecord, { faults }: Way): boolean {
   const { time } = record;
-  const active = faults.struck.filter(({ planned, strike: { hosts, from, to } }) => {
-    const { strikes, crash } = definitionOf(planned.fault.kind);
-    const mayClose = crash === true || strikes === "program";
-    const isNear = strikes === "network" || (mayClose && endsOf(record).some((host) => hosts.includes(host)));
+  const active = faults.injected.filter(({ planned, injection: { hosts, from, to } }) => {
+    const { injections, crash } = definitionOf(planned.fault.kind);
+    const mayClose = crash === true || injections === "program";
+    const isNear = injections === "network" || (mayClose && endsOf(record).some((host) => hosts.includes(host)));
     return isNear && from <= time && time <= to;
   });
   const isOfShown = active.length === 0 || active.some((fault) => faults.shown.includes(fault));

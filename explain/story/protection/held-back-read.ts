@@ -16,9 +16,9 @@ import { requestsOf, type Protection, type ReceivedRequest, type SafeRun } from 
  *   By default, the reads of all nodes count
  */
 export function heldBackRead(run: SafeRun, outages?: readonly StoryRecord[]): Protection | undefined {
-  const isStruck = ({ host, index }: StoryRecord): boolean =>
+  const isAffected = ({ host, index }: StoryRecord): boolean =>
     outages?.some((outage) => outage.host === host && outage.index < index) ?? true;
-  const found = requestsOf(run, "read", isStruck).flatMap((request) => explainOldRead(run, request) ?? []);
+  const found = requestsOf(run, "read", isAffected).flatMap((request) => explainOldRead(run, request) ?? []);
   return found
     .filter(({ isDueToOutage }) => isDueToOutage || outages === undefined)
     .sort((a, b) => b.danger - a.danger || b.behindFor - a.behindFor)[0]?.found;

@@ -1,7 +1,7 @@
 /** Finds the write that a failover would have lost, if the leader had acknowledged it without waiting for others. */
 import { copyAt } from "../../facts/copy-record.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
-import { linkName } from "../../facts/insides.ts";
+import { linkName } from "../../facts/state-samples.ts";
 import { replicaOf } from "../../facts/lineage.ts";
 import { writtenBy } from "../../facts/observations.ts";
 import { clueAt, endOf, factOf, faultClues, stepAt, toChange, Weight } from "../clues.ts";
@@ -22,14 +22,14 @@ import {
 /** Each write whose copies are recorded costs a further run. */
 const MAX_RECORDED = 3;
 
-/** @param outages only leaders count that one of these struck before the client stopped waiting */
+/** @param outages only leaders count that one of these hit before the client stopped waiting */
 export async function heldBackWrite(run: SafeRun, outages: readonly StoryRecord[]): Promise<Protection | undefined> {
   if (outages.length === 0) return undefined;
   if (run.isCompiled) return findCutOffLeader(run, outages);
-  const isStruck: RequestFilter = ({ host }, { returned }) =>
+  const isAffected: RequestFilter = ({ host }, { returned }) =>
     outages.some((outage) => outage.host === host && outage.time <= (returned?.time ?? 0));
   let recorded = 0;
-  for (const write of findOvertakenWrites(run, isStruck)) {
+  for (const write of findOvertakenWrites(run, isAffected)) {
     const { operation, arrival, takeover } = write;
     if (operation.outcome === "ok" && operation.completed <= takeover.time) continue;
     // An outage must have stood between the leader and its successor.
@@ -72,7 +72,7 @@ async function explainWait(
     ...protecting(clue.record, { kind: "client-waits", event: factOf(clue), client: outcome.host }),
   }));
   const epoch = [takeover.data.term, takeover.data.epoch].find((each) => typeof each === "number");
-  const reign = { host: successor, epoch, begin: takeover, end: undefined };
+  const leadership = { host: successor, epoch, begin: takeover, end: undefined };
   return {
     clues: [
       ...outageClues(run, unreached, own.time, own.time),
@@ -83,7 +83,7 @@ async function explainWait(
       ...clueAt(reply, Weight.IMPORTANT).filter(({ record }) => record.index < outcome.index),
       ...clueAt(outcome, Weight.ESSENTIAL),
       ...promotionClue(run, takeover),
-      stepAt(takeover, Weight.ESSENTIAL, takeoverOf([], reign, change)),
+      stepAt(takeover, Weight.ESSENTIAL, takeoverOf([], leadership, change)),
     ],
     why: {
       kind: "write-held-back",
@@ -111,9 +111,9 @@ async function countEarlierCopies(run: SafeRun, { host, time }: StoryRecord, tak
 
 /** Finds a write that reached a leader whose messages no longer got to its successor, and that it did not acknowledge. */
 function findCutOffLeader(run: SafeRun, outages: readonly StoryRecord[]): Protection | undefined {
-  const isStruck = ({ host, index }: StoryRecord): boolean =>
+  const isAffected = ({ host, index }: StoryRecord): boolean =>
     outages.some((outage) => outage.host === host && outage.index < index);
-  for (const { operation, arrival, reply, takeover } of findOvertakenWrites(run, isStruck)) {
+  for (const { operation, arrival, reply, takeover } of findOvertakenWrites(run, isAffected)) {
     const { host, time } = arrival;
     const stopped = findStoppedMessages(run, arrival, takeover.host, takeover.time);
     const lost = stopped.find((each) => is(each, "message-dropped", "message-held"));

@@ -22,7 +22,7 @@ export interface Written {
   readonly first: StoryRecord;
 }
 
-/** Finds a write that a node had acknowledged when one of the faults struck it, and that a read returned afterwards. */
+/** Finds a write that a node had acknowledged when one of the faults hit it, and that a read returned afterwards. */
 export function keptThrough(run: SafeRun, faults: readonly StoryRecord[]): Protection | undefined {
   let tried = 0;
   for (const fault of faults) {
@@ -101,7 +101,7 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
   const later = recordsIn(run, fault.time, Infinity).filter(({ index }) => index > fault.index);
   const own = later.filter(({ host }) => host === fault.host);
   const [takeover] = takeoversIn(later, group);
-  const struck = faultClues(run, [fault.host], fault.time, fault.time, Weight.ESSENTIAL).filter(
+  const injected = faultClues(run, [fault.host], fault.time, fault.time, Weight.ESSENTIAL).filter(
     ({ record }) => record.time === fault.time,
   );
   const readFrom = ({ host, time }: StoryRecord) => readsOf(run, written, time).find(({ node }) => node === host);
@@ -110,7 +110,7 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
     // A read from another node will do if the successor's data shows that it took over with the write.
     const hasIt = lineage.heldAt(takeover.index).some((each) => each === copy && each.how === "stored");
     const read = readFrom(takeover) ?? (hasIt ? readsOf(run, written, takeover.time)[0] : undefined);
-    const steps = [...struck, ...promotionClue(run, takeover), protecting(takeover)];
+    const steps = [...injected, ...promotionClue(run, takeover), protecting(takeover)];
     return read && protection(run, written, read, { how: "taken-over", successor: takeover.host }, steps);
   }
   const back = own.find(({ data }) =>
@@ -120,7 +120,7 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
   if (back === undefined || read === undefined) return undefined;
   // The end of a fault is nothing that the design does, so no step is marked as its protection.
   if (!isDown(fault))
-    return protection(run, written, read, { how: "outlasted" }, [...struck, ...clueAt(back, Weight.ESSENTIAL)]);
+    return protection(run, written, read, { how: "outlasted" }, [...injected, ...clueAt(back, Weight.ESSENTIAL)]);
   const regained = own.filter(({ index, time }) => index > back.index && time <= read.completed);
   const replayed = regained.findLast(
     ({ data }) => data.kind === "key-replayed" && data.key === lineage.place.key && data.value === version.value,
@@ -128,7 +128,7 @@ function survival(run: SafeRun, written: Written, fault: StoryRecord): Protectio
   const again = lineage.holdings.find((each) => each.version === version && regained.includes(each.record));
   const [found] = [...clueAt(replayed, Weight.ESSENTIAL), ...holdingClue(lineage, again, Weight.ESSENTIAL)];
   const steps = found ? [...clueAt(back, Weight.ESSENTIAL), protecting(found.record, found.fact)] : [protecting(back)];
-  return protection(run, written, read, { how: replayed ? "replayed" : "restarted" }, [...struck, ...steps]);
+  return protection(run, written, read, { how: replayed ? "replayed" : "restarted" }, [...injected, ...steps]);
 }
 
 /** Tells of a write, the steps in which it was in danger, and a later read that returned it. */

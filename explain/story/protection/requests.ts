@@ -2,7 +2,7 @@ import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { stillLeads, takeoversIn } from "../../facts/leaders.ts";
-import type { Trail } from "../clues.ts";
+import type { CausalChain } from "../clues.ts";
 import type { Lineage } from "../../facts/lineage.ts";
 import type { QualifiedKey } from "../../facts/observations.ts";
 import type { ToldRun } from "../told-run.ts";
@@ -58,10 +58,10 @@ export interface OvertakenWrite extends ReceivedRequest {
   readonly takeover: StoryRecord;
 }
 
-/** @param isStruck whether an outage of the leader bears on the request */
-export function* findOvertakenWrites(run: SafeRun, isStruck: RequestFilter): Generator<OvertakenWrite> {
+/** @param isAffected whether an outage of the leader bears on the request */
+export function* findOvertakenWrites(run: SafeRun, isAffected: RequestFilter): Generator<OvertakenWrite> {
   const isUnanswered: RequestFilter = (arrival, write) =>
-    (write.outcome !== "ok" || write.node !== arrival.host) && isStruck(arrival, write);
+    (write.outcome !== "ok" || write.node !== arrival.host) && isAffected(arrival, write);
   for (const request of requestsOf(run, "write", isUnanswered)) {
     const { host, time, data } = request.arrival;
     const group = data.aboutGroup;
@@ -72,7 +72,7 @@ export function* findOvertakenWrites(run: SafeRun, isStruck: RequestFilter): Gen
 }
 
 /** A moment at which data was at risk, and what the design did about it. If a step of the design did, its clue has `protects`. */
-export interface Protection extends Trail {
+export interface Protection extends CausalChain {
   readonly why: Safeguard & Fact;
   /** The write that was at risk. The record of its copies supplies the steps that lead to its acknowledgement. */
   readonly acknowledged?: RecordedOperation | undefined;

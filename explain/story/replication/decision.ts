@@ -3,7 +3,7 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { exchangeBehind, sendingOf } from "../../facts/exchanges.ts";
-import { reignAt } from "../../facts/reigns.ts";
+import { leadershipAt } from "../../facts/leaderships.ts";
 import { endOf } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Carriers } from "./carriers.ts";
@@ -20,10 +20,10 @@ export interface Decision extends Answer {
 
 /** Returns undefined if no store has answered. */
 export function findDecision(cluster: Cluster, carriers: Carriers, operation: RecordedOperation): Decision | undefined {
-  const { run, stores, reigns } = cluster;
+  const { run, stores, leaderships } = cluster;
   const exchange = exchangeBehind(run, endOf(run, operation));
   if (exchange === undefined || !stores.includes(exchange.node)) return undefined;
-  const leads = (record: StoryRecord): boolean => reignAt(reigns, record.host, record) !== undefined;
+  const leads = (record: StoryRecord): boolean => leadershipAt(leaderships, record.host, record) !== undefined;
   const isRequest = (each: StoryRecord): boolean =>
     stores.includes(each.host) && (operation.readOnly ? carriers.namesKey(each) : carriers.carries(each, operation));
   return describeWait(cluster, carriers, findAnswer(run, exchange, leads, isRequest));

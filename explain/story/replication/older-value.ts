@@ -2,7 +2,7 @@
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { Weight } from "../clues.ts";
 import { isLacked, type Holding } from "../missed/holdings.ts";
-import { listOrigins } from "../trails/old-read.ts";
+import { listOrigins } from "../chains/old-read.ts";
 import { listMentions, shapeOf } from "./carriers.ts";
 import type { Cluster, Part, RecordedMiss } from "./cluster.ts";
 import { RecordedHoldings } from "./recorded-holdings.ts";

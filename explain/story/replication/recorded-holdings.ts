@@ -6,7 +6,7 @@ import { sendingOf } from "../../facts/exchanges.ts";
 import { extentOf, isFileCall } from "../../facts/file-calls.ts";
 import { findChanged, locateChange } from "../../facts/locate-change.ts";
 import { classifyCrash, isDown } from "../../facts/outages.ts";
-import { findReplacement, reignAt, type Reign } from "../../facts/reigns.ts";
+import { findReplacement, leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { trackBytes, type StoredBytes } from "../../facts/track-bytes.ts";
 import type { Carriers } from "./carriers.ts";
 import type { Cluster } from "./cluster.ts";
@@ -19,7 +19,7 @@ export class RecordedHoldings implements Holdings {
   readonly change: RecordedOperation;
   readonly name: Change;
   readonly stores: readonly string[];
-  readonly reigns: readonly Reign[];
+  readonly leaderships: readonly Leadership[];
   readonly carriers: Carriers;
   private readonly cluster: Cluster;
   /** The records from the request on. */
@@ -39,7 +39,7 @@ export class RecordedHoldings implements Holdings {
     this.change = change;
     this.name = nameChange(change);
     this.stores = cluster.stores;
-    this.reigns = cluster.reigns;
+    this.leaderships = cluster.leaderships;
     this.since = recordsIn(run, change.invoked, end.time);
     this.isVisibleInMessages = carriers.areVisibleIn("message-sent", change);
     this.isVisibleInFiles = run.fileEdits !== undefined && carriers.areVisibleIn("file-written", change);
@@ -110,7 +110,7 @@ export class RecordedHoldings implements Holdings {
     return run.trace.records.slice(receipt.index, until).find((each) => {
       if (each.host !== host || !is(each, "file-written") || !this.carriers.namesOtherKey(each)) return false;
       // What a leader gets from the others are their clients' requests, and not the log that follows the change.
-      if (reignAt(this.reigns, host, each) !== undefined) return false;
+      if (leadershipAt(this.leaderships, host, each) !== undefined) return false;
       const arrival = arrivalBehind(run.trace, each);
       return arrival !== undefined && arrival.index > receipt.index && stores.includes(String(arrival.data.from));
     });
@@ -150,7 +150,7 @@ export class RecordedHoldings implements Holdings {
     if (isUnwritten && this.isVisibleInFiles) return { host, state: "unwritten" };
     // A store that has since stepped down may have replaced all that it had in memory.
     const mayHaveDropped = later.some(
-      (each) => is(each, "state-reported") && this.cluster.reigns.some((reign) => reign.end === each),
+      (each) => is(each, "state-reported") && this.cluster.leaderships.some((leadership) => leadership.end === each),
     );
     return { host, state: mayHaveDropped ? "unknown" : "received" };
   }
@@ -178,21 +178,21 @@ export class RecordedHoldings implements Holdings {
 
   /** A client's request is not for a node to keep if another node leads, or if the client went on to another node. */
   private isOnlySeen(arrival: StoryRecord): boolean {
-    const { run, reigns, stores } = this.cluster;
+    const { run, leaderships, stores } = this.cluster;
     if (run.machines.nodes.includes(String(arrival.data.from)))
       return this.carriers.isLookupReply(arrival, this.change);
-    const leaders = stores.filter((store) => reignAt(reigns, store, arrival) !== undefined);
+    const leaders = stores.filter((store) => leadershipAt(leaderships, store, arrival) !== undefined);
     return (
       !leaders.includes(arrival.host) && (leaders.length > 0 || (this.change.node ?? arrival.host) !== arrival.host)
     );
   }
 
   private hasIgnored(host: string, until: number): boolean {
-    const { run, reigns } = this.cluster;
+    const { run, leaderships } = this.cluster;
     const isOfReplaced = (receipt: StoryRecord): boolean => {
       const sent = sendingOf(run, receipt);
-      const reign = reignAt(reigns, sent.host, sent);
-      return reign !== undefined && findReplacement(reigns, reign, receipt) !== undefined;
+      const leadership = leadershipAt(leaderships, sent.host, sent);
+      return leadership !== undefined && findReplacement(leaderships, leadership, receipt) !== undefined;
     };
     const receipts = this.listReceipts(host).filter(({ index }) => index < until);
     return this.isVisibleInFiles && this.listCopies(host).length === 0 && receipts.every(isOfReplaced);

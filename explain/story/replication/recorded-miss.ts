@@ -1,11 +1,11 @@
 /** Gives a change that real servers have missed the steps and the causes that only their messages and files show. */
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
-import { findSuccessor, reignAt, type Reign } from "../../facts/reigns.ts";
+import { findSuccessor, leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { eventAt, rankFirst, stepAt, Weight, type Clue } from "../clues.ts";
 import { explainMiss } from "../missed/explain-miss.ts";
 import type { Heard } from "../missed/facts.ts";
-import { findCause, isReplicated, listNewReigns, type MissCause } from "../missed/find-cause.ts";
+import { findCause, isReplicated, listNewLeaderships, type MissCause } from "../missed/find-cause.ts";
 import { isHeld, isLacked, listHoldings } from "../missed/holdings.ts";
 import type { Account, RecordedMiss } from "./cluster.ts";
 import { tellLag } from "./lagging-store.ts";
@@ -61,10 +61,10 @@ export function followRecording(miss: RecordedMiss): Account {
   };
 }
 
-/** Returns the reign in which the node that has promised the change got it; undefined if it did not lead then. */
-function findFirstReign({ holdings, promise: { host, request } }: RecordedMiss): Reign | undefined {
+/** Returns the leadership in which the node that has promised the change got it; undefined if it did not lead then. */
+function findFirstLeadership({ holdings, promise: { host, request } }: RecordedMiss): Leadership | undefined {
   const [receipt = request] = holdings.listReceipts(host);
-  return reignAt(holdings.reigns, host, request) ?? reignAt(holdings.reigns, host, receipt);
+  return leadershipAt(holdings.leaderships, host, request) ?? leadershipAt(holdings.leaderships, host, receipt);
 }
 
 /** @param returned the arrival of an older value that has replaced the change */
@@ -75,7 +75,7 @@ function listPromiseSteps(
 ): Clue[] {
   const { cluster, holdings, promise, answer } = miss;
   const isWidespread = isReplicated(holdings, promise.reply) && returned === undefined;
-  const hasEnded = (findFirstReign(miss)?.end?.index ?? Infinity) < promise.answer.index;
+  const hasEnded = (findFirstLeadership(miss)?.end?.index ?? Infinity) < promise.answer.index;
   // How a change has reached a majority that kept it is beside the point.
   const isRoutine = isWidespread && losers.length === 0;
   const replies = promise.awaited.map((arrival) => sendingOf(cluster.run, arrival));
@@ -94,41 +94,41 @@ function describeWait({ cluster, promisedBy, answer }: RecordedMiss, { holding }
   // If only a read has shown the change, the older value may be the right one.
   if (promisedBy !== "acknowledged" && !isLacked(holding)) return undefined;
   // Many protocols let a follower answer alone, so saying that it did would suggest a check that is not missing.
-  const isFollower = cluster.hasLeader && reignAt(cluster.reigns, host, answer.answer) === undefined;
+  const isFollower = cluster.hasLeader && leadershipAt(cluster.leaderships, host, answer.answer) === undefined;
   if (isAlone) return isFollower ? undefined : { kind: "heard", host, senders: [] };
   const senders = [...new Set(awaited.map(({ data }) => String(data.from)))];
   const age = request.time - Math.max(...awaited.map((each) => sendingOf(cluster.run, each).time));
   return senders.length === 0 ? undefined : { kind: "heard", host, senders, age };
 }
 
-function listTakeoverSteps(miss: RecordedMiss, leader: Reign | undefined): Clue[] {
+function listTakeoverSteps(miss: RecordedMiss, leader: Leadership | undefined): Clue[] {
   const { cluster, holdings, promise, answer } = miss;
-  const { reigns, change, name } = holdings;
+  const { leaderships, change, name } = holdings;
   // That another node leads on under a new number changes nothing for the one that answers.
-  const goesOn = (reign: Reign): boolean =>
-    reign.host !== answer.host &&
-    reign.begin.index > promise.answer.index &&
-    reigns.some(({ end }) => end === reign.begin);
-  const begun = listNewReigns(miss).filter((reign) => !goesOn(reign));
+  const goesOn = (leadership: Leadership): boolean =>
+    leadership.host !== answer.host &&
+    leadership.begin.index > promise.answer.index &&
+    leaderships.some(({ end }) => end === leadership.begin);
+  const begun = listNewLeaderships(miss).filter((leadership) => !goesOn(leadership));
   const successor = leader ?? begun.findLast(({ begin }) => begin.index > promise.answer.index);
   const replacing = [promise, ...(leader ? [] : [answer])]
-    .filter(({ host, request }) => reignAt(reigns, host, request) !== undefined)
-    .flatMap((decision) => findSuccessor(reigns, decision) ?? []);
+    .filter(({ host, request }) => leadershipAt(leaderships, host, request) !== undefined)
+    .flatMap((decision) => findSuccessor(leaderships, decision) ?? []);
   const others = begun
     .filter(({ begin }) => begin.index < (successor?.begin.index ?? Infinity))
     .slice(-MAX_OTHER_TAKEOVERS);
   const last = leader ? undefined : begun.findLast(({ host }) => host === answer.host);
-  const again = begun.filter((each) => each === reignAt(reigns, promise.host, promise.answer));
-  const steps = [...new Set([successor ?? [], replacing, again, others, last ?? []].flat())].map((reign) => {
+  const again = begun.filter((each) => each === leadershipAt(leaderships, promise.host, promise.answer));
+  const steps = [...new Set([successor ?? [], replacing, again, others, last ?? []].flat())].map((leadership) => {
     // Bytes in a file do not show that a new leader still uses them, so a step says only that it lacks the change.
-    const lacks = reign.begin.time >= change.invoked && isLacked(holdings.at(reign.host, reign.begin));
-    const isTold = lacks && (reign === successor || reign.begin.index > promise.reply.index);
-    const ofOther = reign === successor ? Weight.ESSENTIAL : Weight.IMPORTANT;
-    const weight = reign === leader || replacing.includes(reign) ? Weight.FIRST : ofOther;
-    const step = takeoverStep(cluster, reign, weight, isTold ? name : undefined);
-    return reign === leader ? { ...step, act: reign.begin } : step;
+    const lacks = leadership.begin.time >= change.invoked && isLacked(holdings.at(leadership.host, leadership.begin));
+    const isTold = lacks && (leadership === successor || leadership.begin.index > promise.reply.index);
+    const ofOther = leadership === successor ? Weight.ESSENTIAL : Weight.IMPORTANT;
+    const weight = leadership === leader || replacing.includes(leadership) ? Weight.FIRST : ofOther;
+    const step = takeoverStep(cluster, leadership, weight, isTold ? name : undefined);
+    return leadership === leader ? { ...step, act: leadership.begin } : step;
   });
   // A leader that has kept a lost change to itself may step down, and discard it, only after the read.
-  const former = reigns.filter((each) => each === findFirstReign(miss));
+  const former = leaderships.filter((each) => each === findFirstLeadership(miss));
   return [...steps, ...listStepDowns(former, 0, leader ? Infinity : answer.answer.index)];
 }

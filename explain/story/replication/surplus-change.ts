@@ -4,7 +4,7 @@ import type { ContentValue } from "../../contents/contents.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
-import { reignAt } from "../../facts/reigns.ts";
+import { leadershipAt } from "../../facts/leaderships.ts";
 import type { StoredBytes } from "../../facts/track-bytes.ts";
 import { rankFirst, Weight, type Clue } from "../clues.ts";
 import { showPath } from "../files/stored-change.ts";
@@ -57,7 +57,7 @@ export function findRepetition(cluster: Cluster, suspects: readonly RecordedHold
   });
   const rankOf = ({ host, receipts, copies }: Repetition): number => {
     const [, second] = receipts;
-    const isAtLeader = second !== undefined && reignAt(cluster.reigns, host, second) !== undefined;
+    const isAtLeader = second !== undefined && leadershipAt(cluster.leaderships, host, second) !== undefined;
     return 4 * Number(copies.length > 1) + 2 * Number(isAtLeader) + Number(second !== undefined);
   };
   return all.filter((each) => rankOf(each) > 0).sort((one, other) => rankOf(other) - rankOf(one))[0];
@@ -79,20 +79,20 @@ export function explainRepetition(
   { holdings, host, receipts, copies }: Repetition,
   reader: string,
 ): Account {
-  const { run, reigns } = cluster;
+  const { run, leaderships } = cluster;
   const { records } = run.trace;
   const change = holdings.name;
   const [first, second] = receipts;
   const writes = copies.slice(0, 2).map(({ written }) => records[written] as StoryRecord);
   const [begin, end] = (second === undefined ? writes : [first, second]) as [StoryRecord, StoryRecord];
   const [one, other] = writes.map((write) => holdings.findText(write));
-  const between = reigns.filter(({ begin: { index } }) => index > begin.index && index < end.index);
+  const between = leaderships.filter(({ begin: { index } }) => index > begin.index && index < end.index);
   const restart = records
     .slice(begin.index, end.index)
     .findLast((each) => each.host === host && is(each, "host-started"));
   const [summary] = [reader, host].flatMap((store) => tellSummary(cluster, holdings, store, end) ?? []);
   const isAnew = second === undefined && one !== undefined && other !== undefined && one !== other;
-  const [reign, rewrite] = [between.at(-1), writes[1]];
+  const [leadership, rewrite] = [between.at(-1), writes[1]];
   const senders = { from: String(begin.data.from), other: String(end.data.from) };
   const twice: CopyFact[] = [];
   if (second) twice.push({ kind: "got-twice", host, change, ...senders, age: end.time - begin.time });
@@ -102,8 +102,8 @@ export function explainRepetition(
   const interruption: CopyFact | undefined =
     summary?.fact ??
     // A node that leads again after its restart has forgotten the change in the restart.
-    (reign && !(restart && reign.host === host)
-      ? { kind: "took-over-between", host: reign.host, leader: leadOf(reign) }
+    (leadership && !(restart && leadership.host === host)
+      ? { kind: "took-over-between", host: leadership.host, leader: leadOf(leadership) }
       : restart && { kind: "restarted-between", host });
   // The reader must see that both writes have the same command, and whether it has a number.
   const withContent = (step: Clue): Clue => {

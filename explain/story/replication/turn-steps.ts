@@ -1,6 +1,6 @@
 /** The steps in which the roles and the links of a cluster change. */
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
-import { findStepDown, reignAt, type Reign } from "../../facts/reigns.ts";
+import { findStepDown, leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { eventAt, rankFirst, Weight, stepAt, type Clue } from "../clues.ts";
 import type { StoryFaults } from "../reruns/needed-faults.ts";
 import type { Cluster, Account } from "./cluster.ts";
@@ -16,34 +16,41 @@ import { findOutdatedAnswer, leadOf, listSupport, takeoverOf } from "../missed/t
 const MAX_TAKEOVERS = 3;
 
 /** @param lacks the story's change, if the new leader does not have it */
-export function takeoverStep({ reigns, stores }: Cluster, reign: Reign, weight: number, lacks?: Change): Clue {
-  const { host, begin } = reign;
-  const rivals = stores.filter((other) => other !== host && reignAt(reigns, other, begin) !== undefined);
-  return stepAt(begin, weight, { ...takeoverOf(reigns, reign, lacks), rivals });
+export function takeoverStep(
+  { leaderships, stores }: Cluster,
+  leadership: Leadership,
+  weight: number,
+  lacks?: Change,
+): Clue {
+  const { host, begin } = leadership;
+  const rivals = stores.filter((other) => other !== host && leadershipAt(leaderships, other, begin) !== undefined);
+  return stepAt(begin, weight, { ...takeoverOf(leaderships, leadership, lacks), rivals });
 }
 
 /** @param last the index of the last record that counts */
-export function listStepDowns(reigns: readonly Reign[], from: number, last: number): Clue[] {
-  return reigns.flatMap((reign) => {
-    const record = findStepDown(reign);
+export function listStepDowns(leaderships: readonly Leadership[], from: number, last: number): Clue[] {
+  return leaderships.flatMap((leadership) => {
+    const record = findStepDown(leadership);
     if (record === undefined || record.time < from || record.index > last) return [];
-    return stepAt(record, Weight.IMPORTANT, { kind: "steps-down", host: reign.host, leader: leadOf(reign) });
+    return stepAt(record, Weight.IMPORTANT, { kind: "steps-down", host: leadership.host, leader: leadOf(leadership) });
   });
 }
 
 /** Returns the last changes of the leader between a time and a record. */
 export function listRoleSteps(cluster: Cluster, from: number, until: StoryRecord): Clue[] {
-  const { reigns } = cluster;
-  const begun = reigns.filter(({ begin }) => begin.time >= from && begin.index <= until.index).slice(-MAX_TAKEOVERS);
+  const { leaderships } = cluster;
+  const begun = leaderships
+    .filter(({ begin }) => begin.time >= from && begin.index <= until.index)
+    .slice(-MAX_TAKEOVERS);
   return [
-    ...begun.reverse().map((reign) => takeoverStep(cluster, reign, Weight.IMPORTANT)),
-    ...listStepDowns(reigns, from, until.index).slice(-MAX_TAKEOVERS),
+    ...begun.reverse().map((leadership) => takeoverStep(cluster, leadership, Weight.IMPORTANT)),
+    ...listStepDowns(leaderships, from, until.index).slice(-MAX_TAKEOVERS),
   ];
 }
 
 /** Returns the ends of the shown partitions and pauses. What a node does right after them often decides a story. */
 export function listHealingSteps({ run }: Cluster, { shown }: StoryFaults, until: StoryRecord): Clue[] {
-  return shown.flatMap(({ planned: { fault }, strike: { hosts, to } }) => {
+  return shown.flatMap(({ planned: { fault }, injection: { hosts, to } }) => {
     if (!["partition", "pause", "pause-process"].includes(fault.kind) || to > until.time) return [];
     const end = recordsIn(run, to, to).find(
       (each) => is(each, "fault-ended") && each.data.fault === fault.kind && hosts.includes(each.host),
@@ -55,7 +62,7 @@ export function listHealingSteps({ run }: Cluster, { shown }: StoryFaults, until
 /** Returns undefined if the trace lacks one of the takeovers. */
 export function explainTwoLeaders(cluster: Cluster, hosts: readonly unknown[], epoch: unknown): Account | undefined {
   const [first, second] = hosts.map((host) =>
-    cluster.reigns.find((each) => each.host === host && each.epoch === epoch),
+    cluster.leaderships.find((each) => each.host === host && each.epoch === epoch),
   );
   if (first === undefined || second === undefined) return undefined;
   const [ofFirst, ofSecond] = [listSupport(cluster.run, first), listSupport(cluster.run, second)];
@@ -65,7 +72,7 @@ export function explainTwoLeaders(cluster: Cluster, hosts: readonly unknown[], e
       .filter(({ host }) => host === one.host)
       .map((other) => (one.index < other.index ? tellBoth(cluster, one, other) : tellBoth(cluster, other, one))),
   );
-  const describeSupport = ({ host }: Reign, arrivals: readonly StoryRecord[]): CopyFact[] => {
+  const describeSupport = ({ host }: Leadership, arrivals: readonly StoryRecord[]): CopyFact[] => {
     const senders = [...new Set(arrivals.map(({ data }) => String(data.from)))];
     return senders.length === 0 ? [] : [{ kind: "supported", host, senders }];
   };

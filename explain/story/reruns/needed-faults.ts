@@ -1,5 +1,5 @@
-import type { StruckMessage } from "../../../runs/faults/effect.ts";
-import type { FaultReport, StrikeReport } from "../../../runs/faults/fault-report.ts";
+import type { TargetMessage } from "../../../runs/faults/effect.ts";
+import type { FaultReport, InjectionReport } from "../../../runs/faults/fault-report.ts";
 import { definitionOf } from "../../../runs/faults/fault-table.ts";
 import { cutsLink, partitionRules } from "../../../runs/faults/network-faults.ts";
 import { programOfFault } from "../../../runs/faults/program-faults.ts";
@@ -20,18 +20,18 @@ import type { Machines } from "../../facts/machines.ts";
 import type { Fact } from "../fact.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";
 
-export type Struck = FaultReport & { readonly strike: StrikeReport };
+export type Injected = FaultReport & { readonly injection: InjectionReport };
 
-type RecursWith = (faults: readonly Struck[]) => ReturnType<ToldRun["recursWith"]>;
+type RecursWith = (faults: readonly Injected[]) => ReturnType<ToldRun["recursWith"]>;
 
 /** The faults of a run, by what they mean for its story. */
 export interface StoryFaults {
   readonly summary: NonNullable<Story["faults"]>;
-  /** Those that struck before the finding. */
-  readonly struck: readonly Struck[];
+  /** Those that hit before the finding. */
+  readonly injected: readonly Injected[];
   /** Those of them that no further run has ruled out. */
-  readonly needed: readonly Struck[];
-  readonly shown: readonly Struck[];
+  readonly needed: readonly Injected[];
+  readonly shown: readonly Injected[];
   /** The steps of the most telling faults, which go before the steps of their effects. */
   readonly clues: readonly Clue[];
   /** The steps of all shown faults. */
@@ -66,16 +66,19 @@ export async function neededFaults(
   isExplained = false,
 ): Promise<StoryFaults> {
   const end = Math.max(finding.time, ...clues.map(({ record }) => record.time));
-  const struck = run.faults.filter((fault): fault is Struck => (fault.strike?.from ?? Infinity) <= end);
+  const injected = run.faults.filter((fault): fault is Injected => (fault.injection?.from ?? Infinity) <= end);
   const recursWith = rememberRuns(run, finding);
-  const calm = struck.length === 0 ? "same" : await recursWith([]);
+  const faultFree = injected.length === 0 ? "same" : await recursWith([]);
   // If similar findings occur without faults, a fault that ended before the story's first step is no suspect: it has
   // only changed which operation fails.
   const times = clues.filter(({ weight }) => weight >= Weight.IMPORTANT).map(({ record }) => record.time);
-  const suspects = struck.filter(({ strike }) => calm !== "alike" || strike.to >= Math.min(...times));
+  const suspects = injected.filter(({ injection }) => faultFree !== "alike" || injection.to >= Math.min(...times));
   const nearestFirst = suspects.toReversed().sort((a, b) => distance(a, clues, end) - distance(b, clues, end));
   // If an experiment has shown that the only fault matters, the run without it is not needed.
-  let [kept, complete] = [calm === "same" ? [] : struck, calm !== undefined || (isExplained && struck.length === 1)];
+  let [kept, complete] = [
+    faultFree === "same" ? [] : injected,
+    faultFree !== undefined || (isExplained && injected.length === 1),
+  ];
   // Without the power loss whose damage the clues show, another one may do the same, but it has not done so in this run.
   const blamed = nearestFirst.filter((fault) => clues.some(({ record }) => isDamageOf(fault, record)));
   for (const fault of nearestFirst.toReversed().filter((each) => !blamed.includes(each))) {
@@ -87,18 +90,20 @@ export async function neededFaults(
   }
   const needed = nearestFirst.filter((each) => kept.includes(each));
   // Of many faults, these mostly shift the timing, and they last so long that they would be nearer than the cause.
-  const isMinor = ({ strike, planned: { fault } }: Struck): boolean =>
-    strike.messages !== undefined ||
+  const isMinor = ({ injection, planned: { fault } }: Injected): boolean =>
+    injection.messages !== undefined ||
     fault.kind.startsWith("clock-") ||
-    (run.machines.nodes.length === 1 && definitionOf(fault.kind).strikes === "network");
+    (run.machines.nodes.length === 1 && definitionOf(fault.kind).injections === "network");
   const showsAll = complete || (scopeOf(run) === "all" && needed.length <= MAX_SHRUNK);
   const major = needed.filter((fault) => !isMinor(fault));
   const likely = showsAll || major.length === 0 ? [...major, ...needed.filter(isMinor)] : major;
   // Any crash since the story's first step may have lost the data, and the first one of its kind is the most likely,
   // unless the clues show the damage of another.
   const crashes = needed
-    .filter(({ planned, strike }) => definitionOf(planned.fault.kind).crash === true && strike.to >= Math.min(...times))
-    .sort((a, b) => a.strike.from - b.strike.from);
+    .filter(
+      ({ planned, injection }) => definitionOf(planned.fault.kind).crash === true && injection.to >= Math.min(...times),
+    )
+    .sort((a, b) => a.injection.from - b.injection.from);
   const proven = needed.filter((fault) => blamed.includes(fault));
   const firsts = crashes.flatMap(
     ({ planned }) => [...proven, ...crashes].find((each) => each.planned.fault.kind === planned.fault.kind) ?? [],
@@ -107,33 +112,33 @@ export async function neededFaults(
   const leading = [...new Set([...proven, ...nearest, ...firsts])];
   const shown = [...new Set([...leading, ...(showsAll ? likely : crashes)])];
   const excludable = run.isCompiled ? await findExcludable(kept, recursWith) : [];
-  const hazard = struck.filter((fault) => fault === run.hazardFault && !shown.includes(fault));
-  const isHazardNeedless = calm !== "same" && hazard.some((fault) => !kept.includes(fault));
+  const hazard = injected.filter((fault) => fault === run.hazardFault && !shown.includes(fault));
+  const isHazardNeedless = faultFree !== "same" && hazard.some((fault) => !kept.includes(fault));
   const summary = {
     needed: needed.length,
     shown: shown.length,
     complete,
-    alikeWithout: calm === "alike",
-    ...(calm === "same" && struck.length > 0 && { needless: true as const }),
+    alikeWithout: faultFree === "alike",
+    ...(faultFree === "same" && injected.length > 0 && { needless: true as const }),
     ...(isHazardNeedless && { needlessHazard: true as const }),
     ...(excludable.length > 0 && { excludable }),
   };
-  const cluesOf = (fault: Struck): Clue[] =>
+  const cluesOf = (fault: Injected): Clue[] =>
     faultClue(run, fault, hostsToName(fault, shown), leading.includes(fault) ? Weight.ESSENTIAL : Weight.IMPORTANT);
-  const ofHazard = hazard.flatMap((fault) => faultClue(run, fault, fault.strike.hosts, Weight.ESSENTIAL));
+  const ofHazard = hazard.flatMap((fault) => faultClue(run, fault, fault.injection.hosts, Weight.ESSENTIAL));
   return {
     summary,
-    struck,
+    injected,
     needed,
     shown,
     clues: [...ofHazard, ...leading.flatMap(cluesOf)],
     allClues: [...ofHazard, ...shown.flatMap(cluesOf)],
-    isOfOmittedFault: ({ record }) => isLostTo(run, record, struck) && !isLostTo(run, record, shown),
+    isOfOmittedFault: ({ record }) => isLostTo(run, record, injected) && !isLostTo(run, record, shown),
   };
 }
 
 /** Whether a record tells what a file has lost in this crash. */
-function isDamageOf({ planned, strike: { hosts, from, to } }: Struck, record: StoryRecord): boolean {
+function isDamageOf({ planned, injection: { hosts, from, to } }: Injected, record: StoryRecord): boolean {
   const isDuring = hosts.includes(record.host) && from <= record.time && record.time <= to;
   return definitionOf(planned.fault.kind).crash === true && is(record, ...FILE_LOSSES) && isDuring;
 }
@@ -150,7 +155,7 @@ function rememberRuns(run: ToldRun, finding: Finding): RecursWith {
 }
 
 /** Returns the kinds of {@link EXCLUDABLE} without which a further run has no such finding. */
-async function findExcludable(faults: readonly Struck[], recursWith: RecursWith): Promise<FaultKind[]> {
+async function findExcludable(faults: readonly Injected[], recursWith: RecursWith): Promise<FaultKind[]> {
   const excludable: FaultKind[] = [];
   for (const kind of EXCLUDABLE) {
     const others = faults.filter(({ planned }) => planned.fault.kind !== kind);
@@ -160,7 +165,7 @@ async function findExcludable(faults: readonly Struck[], recursWith: RecursWith)
 }
 
 /**
- * Where no further runs could tell which faults matter, shows only those faults of single messages that struck while
+ * Where no further runs could tell which faults matter, shows only those faults of single messages that hit while
  * some statements ran. The others were chosen for being near the finding, which may be the last read of the run.
  */
 export function focusFaults(run: ToldRun, faults: StoryFaults, { rows }: Interleaving): StoryFaults {
@@ -168,12 +173,12 @@ export function focusFaults(run: ToldRun, faults: StoryFaults, { rows }: Interle
   if (summary.complete) return faults;
   const [start, end] = [rows[0]?.time ?? 0, rows.at(-1)?.time ?? Infinity];
   const ofMessages = needed.flatMap((fault) =>
-    messageClue(run, fault, fault.strike.messages ?? [], Weight.ESSENTIAL).map((clue) => ({ fault, clue })),
+    messageClue(run, fault, fault.injection.messages ?? [], Weight.ESSENTIAL).map((clue) => ({ fault, clue })),
   );
-  const during = ofMessages.filter(({ fault, clue }) => clue.record.time <= end && fault.strike.to >= start);
+  const during = ofMessages.filter(({ fault, clue }) => clue.record.time <= end && fault.injection.to >= start);
   const shown = [
     ...during.map(({ fault }) => fault),
-    ...faults.shown.filter(({ strike }) => strike.messages === undefined),
+    ...faults.shown.filter(({ injection }) => injection.messages === undefined),
   ];
   const replaceMessages = (clues: readonly Clue[]): Clue[] => [
     ...during.map(({ clue }) => clue),
@@ -189,7 +194,7 @@ export function focusFaults(run: ToldRun, faults: StoryFaults, { rows }: Interle
 }
 
 /** Shows these of the needed faults instead. It advises excluding a kind only if further runs have shown it to matter. */
-export function showOnly(run: ToldRun, faults: StoryFaults, shown: readonly Struck[]): StoryFaults {
+export function showOnly(run: ToldRun, faults: StoryFaults, shown: readonly Injected[]): StoryFaults {
   const { excludable, ...summary } = faults.summary;
   const clues = shown
     .toSorted((a, b) => Number(isBackground(a)) - Number(isBackground(b)))
@@ -201,26 +206,26 @@ export function showOnly(run: ToldRun, faults: StoryFaults, shown: readonly Stru
 }
 
 /** Such faults mostly shift the timing. */
-function isBackground({ planned: { fault } }: Struck): boolean {
+function isBackground({ planned: { fault } }: Injected): boolean {
   return fault.kind === "slow-link" || fault.kind === "unreliable-messages";
 }
 
 /** Whether a record is the loss of a message on a link that one of the faults had cut. */
-function isLostTo({ machines }: ToldRun, record: StoryRecord, faults: readonly Struck[]): boolean {
+function isLostTo({ machines }: ToldRun, record: StoryRecord, faults: readonly Injected[]): boolean {
   if (!is(record, "message-dropped") || record.data.cause !== "rule") return false;
   const { time, data } = record;
   const hosts = { servers: [...machines.nodes, ...machines.disks], clients: machines.clients };
   return faults.some(
-    ({ planned: { fault }, strike }) =>
+    ({ planned: { fault }, injection }) =>
       fault.kind === "partition" &&
-      strike.from <= time &&
-      time <= strike.to &&
-      cutsLink(partitionRules(fault.shape, strike.hosts, hosts), data.from, data.to),
+      injection.from <= time &&
+      time <= injection.to &&
+      cutsLink(partitionRules(fault.shape, injection.hosts, hosts), data.from, data.to),
   );
 }
 
 /** Returns the time from a fault to the nearest step. Steps on other machines count as further away than any on its own. */
-function distance({ strike: { hosts, from, to }, fate }: Struck, clues: readonly Clue[], end: number): number {
+function distance({ injection: { hosts, from, to }, fate }: Injected, clues: readonly Clue[], end: number): number {
   const gaps = clues.map(({ record: { host, time, data } }) => {
     const isHit = fate === "fired" && time >= from && hosts.some((each) => each === host || each === data.node);
     return Math.max(0, from - time, time - to) + (isHit ? 0 : end);
@@ -228,20 +233,20 @@ function distance({ strike: { hosts, from, to }, fate }: Struck, clues: readonly
   return Math.min(2 * end, ...gaps);
 }
 
-/** A machine that two crashes strike at once goes down only once, so only the step of the narrower crash names it. */
-function hostsToName({ planned: { fault }, strike }: Struck, shown: readonly Struck[]): readonly string[] {
-  if (definitionOf(fault.kind).crash !== true) return strike.hosts;
+/** A machine that two crashes hit at once goes down only once, so only the step of the narrower crash names it. */
+function hostsToName({ planned: { fault }, injection }: Injected, shown: readonly Injected[]): readonly string[] {
+  if (definitionOf(fault.kind).crash !== true) return injection.hosts;
   const named = shown
-    .filter((other) => other.planned.fault.kind === fault.kind && other.strike.from === strike.from)
-    .flatMap(({ strike: { hosts } }) => (hosts.length < strike.hosts.length ? hosts : []));
-  const rest = strike.hosts.filter((host) => !named.includes(host));
-  return rest.length > 0 ? rest : strike.hosts;
+    .filter((other) => other.planned.fault.kind === fault.kind && other.injection.from === injection.from)
+    .flatMap(({ injection: { hosts } }) => (hosts.length < injection.hosts.length ? hosts : []));
+  const rest = injection.hosts.filter((host) => !named.includes(host));
+  return rest.length > 0 ? rest : injection.hosts;
 }
 
-function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weight: number): Clue[] {
-  const { fault } = struck.planned;
-  const { from, to, messages } = struck.strike;
-  if (messages !== undefined) return messageClue(run, struck, messages, weight);
+function faultClue(run: ToldRun, injected: Injected, hosts: readonly string[], weight: number): Clue[] {
+  const { fault } = injected.planned;
+  const { from, to, messages } = injected.injection;
+  if (messages !== undefined) return messageClue(run, injected, messages, weight);
   const own = recordsIn(run, from, to).filter(({ host }) => hosts.includes(host));
   // Show a crash by the record in which the machine goes down. It says more, and may be later than the fault's start.
   // That of an upgrade or a graceful stop would hide when and why the shutdown began.
@@ -249,7 +254,7 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weigh
   const start = crash === true && shutsDown !== true ? own.find(isDown) : undefined;
   const first = own.filter((each) => each.time === start?.time && (isDown(each) || is(each, "disk-restored")));
   const down = hosts.every((host) => first.some((each) => each.host === host)) ? first.at(-1) : undefined;
-  const record = down ?? findBeginningOf(run, struck, hosts);
+  const record = down ?? findBeginningOf(run, injected, hosts);
   if (record === undefined) return [];
   const named =
     "shape" in fault ? fault.shape : "action" in fault ? fault.action : "message" in fault ? fault.message : undefined;
@@ -266,7 +271,7 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weigh
     kind: "fault",
     event,
     detail,
-    ...findSides(run.machines, struck),
+    ...findSides(run.machines, injected),
     lasted,
     isDown: down !== undefined,
   };
@@ -276,8 +281,8 @@ function faultClue(run: ToldRun, struck: Struck, hosts: readonly string[], weigh
   return [{ record, weight, fact }, ...clueAt(exit ?? end, Weight.IMPORTANT)];
 }
 
-function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, hosts = strike.hosts) {
-  return recordsIn(run, strike.from, strike.to).find(
+function findBeginningOf(run: ToldRun, { planned: { fault }, injection }: Injected, hosts = injection.hosts) {
+  return recordsIn(run, injection.from, injection.to).find(
     (each) =>
       is(each, "fault-began") &&
       hosts.includes(each.host) &&
@@ -290,24 +295,24 @@ function findBeginningOf(run: ToldRun, { planned: { fault }, strike }: Struck, h
  * Returns the fact that the nearest shown fault of a single program has spared the rest of its node. The
  * steps of the other programs would otherwise look like those of a node that is down or paused.
  */
-export function describeStruckProgram({ shown }: StoryFaults): Fact[] {
-  const struck = shown.flatMap(({ planned: { fault }, strike: { hosts } }): Fact[] => {
+export function describeTargetProgram({ shown }: StoryFaults): Fact[] {
+  const injected = shown.flatMap(({ planned: { fault }, injection: { hosts } }): Fact[] => {
     const program = programOfFault(fault);
     return program === undefined
       ? []
-      : [{ kind: "program-struck", hosts, program, isKilled: fault.kind === "kill-process" }];
+      : [{ kind: "program-injected", hosts, program, isKilled: fault.kind === "kill-process" }];
   });
-  return struck.slice(0, 1);
+  return injected.slice(0, 1);
 }
 
 /** Shows the first message that a fault has lost, delayed or repeated, and counts the others. */
 function messageClue(
   run: ToldRun,
-  struck: Struck,
-  [first, ...others]: readonly StruckMessage[],
+  injected: Injected,
+  [first, ...others]: readonly TargetMessage[],
   weight: number,
 ): Clue[] {
-  const record = recordsIn(run, struck.strike.from, Infinity).find(
+  const record = recordsIn(run, injected.injection.from, Infinity).find(
     (each) => is(each, "message-delayed", "message-repeated", "message-dropped") && each.data.number === first?.packet,
   );
   if (first === undefined || record === undefined) return [];
@@ -317,9 +322,10 @@ function messageClue(
 
 /** Whether another run has the same finding: on the same node, and at the same operation if it has one. */
 export function recurrenceIn(other: RunReport, report: RunReport, finding: Finding): "same" | "alike" | "no" {
-  // A fault is aimed at a role. If it strikes another node now, it may stand in for the one that was removed.
-  const hosts = new Map(report.faults.map(({ planned, strike }) => [planned, strike?.hosts.join()]));
-  if (other.faults.some(({ planned, strike }) => strike && strike.hosts.join() !== hosts.get(planned))) return "no";
+  // A fault is aimed at a role. If it hits another node now, it may stand in for the one that was removed.
+  const hosts = new Map(report.faults.map(({ planned, injection }) => [planned, injection?.hosts.join()]));
+  if (other.faults.some(({ planned, injection }) => injection && injection.hosts.join() !== hosts.get(planned)))
+    return "no";
   const wanted = identityOf(report, finding);
   const alike = findingsAlike(other, finding);
   if (alike.some((each) => identityOf(other, withEvidence(each, harmShownBy(other, each))) === wanted)) return "same";
@@ -349,13 +355,13 @@ function identityOf({ operations }: RunReport, { host, operation = -1 }: Finding
 /** Returns undefined for other faults and shapes. The machine that bridges two sides is on neither of them. */
 export function findSides(
   { nodes, disks, clients }: Machines,
-  { planned: { fault }, strike }: FaultReport,
+  { planned: { fault }, injection }: FaultReport,
 ): { readonly side: string[]; readonly otherSide: string[] } | undefined {
-  if (fault.kind !== "partition" || strike === undefined) return undefined;
+  if (fault.kind !== "partition" || injection === undefined) return undefined;
   if (fault.shape !== "halves" && fault.shape !== "bridge") return undefined;
   const servers = [...nodes, ...disks];
-  const rules = partitionRules(fault.shape, strike.hosts, { servers, clients });
-  const hosts = [...new Set([...strike.hosts, ...servers])];
+  const rules = partitionRules(fault.shape, injection.hosts, { servers, clients });
+  const hosts = [...new Set([...injection.hosts, ...servers])];
   const listUnreachable = (from: string): string[] => hosts.filter((to) => cutsLink(rules, from, to));
   const otherSide = hosts.map(listUnreachable).find(({ length }) => length > 0) ?? [];
   const [opposite] = otherSide;

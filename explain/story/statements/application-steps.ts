@@ -3,7 +3,7 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { isCrash } from "../../facts/outages.ts";
-import { stepAt, Weight, type Clue, type Trail } from "../clues.ts";
+import { stepAt, Weight, type Clue, type CausalChain } from "../clues.ts";
 import { groupRecords } from "../on-the-way/occurrence.ts";
 import type { ToldRun } from "../told-run.ts";
 import { listSentTransactions } from "./operation-statements.ts";
@@ -69,7 +69,7 @@ export function followStandby(
   run: ToldRun,
   { key = "", invoked }: RecordedOperation,
   at: StoryRecord,
-): Trail | undefined {
+): CausalChain | undefined {
   const all = listOfApplication(run, at).filter(({ statements }) => statements.some((each) => isAbout(each, key)));
   const changes = all.filter((each) => hasWritten(each) && spanOf(each)[1].time <= invoked);
   const primary = changes.at(-1)?.connection?.server;

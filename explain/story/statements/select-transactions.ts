@@ -60,7 +60,7 @@ export class TransactionSelector {
   }
 
   /** @param isCalm whether the finding needs no fault, so that any overlap is suspect */
-  selectSuspects(isCalm: boolean): Selection | undefined {
+  selectSuspects(isFaultFree: boolean): Selection | undefined {
     const { named, keys, finding } = this;
     const end = Math.max(finding.time, ...named.map(({ returned }) => returned?.time ?? 0));
     const all = this.listAll().filter((each) => spanOf(each)[0].time <= end);
@@ -73,7 +73,7 @@ export class TransactionSelector {
       ...races.filter(({ pattern }) => pattern === "lost-update"),
       ...races.filter(({ pattern }) => pattern === "same-read"),
       ...listRepetitions(related),
-      ...races.filter(({ pattern }) => pattern === "overlap" && isCalm),
+      ...races.filter(({ pattern }) => pattern === "overlap" && isFaultFree),
     ];
     const countNamed = ({ transactions }: Suspects): number =>
       transactions.filter((each) => named.some((operation) => mayServe(each, operation))).length;

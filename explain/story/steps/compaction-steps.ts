@@ -3,9 +3,9 @@ import { tableName } from "../../../engine/base/file-names.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { baseName } from "../../contents/formats/files.ts";
 import { dropsTable, is, recordsIn, tablesIn, type StoryRecord } from "../../facts/events.ts";
-import { clueAt, toChange, Weight, type Trail } from "../clues.ts";
+import { clueAt, toChange, Weight, type CausalChain } from "../clues.ts";
 import type { ToldRun } from "../told-run.ts";
-import { valueReadBy } from "../trails/old-read.ts";
+import { valueReadBy } from "../chains/old-read.ts";
 
 interface Compaction {
   readonly file: string;
@@ -57,21 +57,21 @@ export function nameMissingFile({ data: { kind, code, path, file, tables } }: St
   return isGone ? baseName(path) : undefined;
 }
 
-/** Adds the compactions that took part in a finding to its trail. They are the last steps that a terminal leaves out. */
-export function withCompactions(run: ToldRun, trail: Trail): Trail {
-  const compactions = trail.clues.flatMap(({ record }) => {
+/** Adds the compactions that took part in a finding to its causal chain. They are the last steps that a terminal leaves out. */
+export function withCompactions(run: ToldRun, chain: CausalChain): CausalChain {
+  const compactions = chain.clues.flatMap(({ record }) => {
     const file = nameMissingFile(record);
     return file?.endsWith(".sst") ? clueAt(findCompaction(run, file, record)?.started, Weight.FIRST) : [];
   });
-  const { why, cause, clues } = trail;
+  const { why, cause, clues } = chain;
   const answer = clues.find(({ wrong }) => wrong)?.record;
   const isOpen = why === undefined || cause?.kind === "read-unexplained" || cause?.kind === "read-replaced";
-  const rewritten = isOpen && answer ? followRewritten(run, trail, answer) : undefined;
-  return { ...trail, ...rewritten, clues: [...compactions, ...(rewritten?.clues ?? []), ...clues] };
+  const rewritten = isOpen && answer ? followRewritten(run, chain, answer) : undefined;
+  return { ...chain, ...rewritten, clues: [...compactions, ...(rewritten?.clues ?? []), ...clues] };
 }
 
 /** Follows what a node stored last under a key into a compaction, if the node then answered a read with another value. */
-function followRewritten(run: ToldRun, { copies, why }: Trail, answer: StoryRecord): Trail | undefined {
+function followRewritten(run: ToldRun, { copies, why }: CausalChain, answer: StoryRecord): CausalChain | undefined {
   const read = run.operations.find(({ completed, key }) => completed === answer.time && key === answer.data.key);
   const [{ key = "", node: host = "", invoked = 0 } = {}, shown] = [read, read && valueReadBy(read)];
   const stored = recordsIn(run, 0, answer.time).findLast(

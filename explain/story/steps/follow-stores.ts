@@ -1,7 +1,7 @@
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";
-import { endOf, Weight, type Clue, type Trail } from "../clues.ts";
+import { endOf, Weight, type Clue, type CausalChain } from "../clues.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../../facts/events.ts";
 import type { ToldRun } from "../told-run.ts";
 import { writtenBy } from "../../facts/observations.ts";
@@ -61,9 +61,9 @@ const PASSIVE = /^(proposal applied|read-index reached|file obsolete)$| (held|op
 const keysIn = ({ data }: StoryRecord): string[] => [data.key ?? data.keys].join().match(/[^\s,:#]+/g) ?? [];
 const kindOf = ({ data }: StoryRecord): string => [data.kind, data.decision, data.outcome, data.command].join();
 
-/** Returns the decisions, and the events of a user's design, from which the marked step of a trail follows. Each kind comes once. */
-export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding, trail: Trail): Clue[] {
-  const { clues, keys = [] } = trail;
+/** Returns the decisions, and the events of a user's design, from which the marked step of a causal chain follows. Each kind comes once. */
+export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding, chain: CausalChain): Clue[] {
+  const { clues, keys = [] } = chain;
   const at = clues.find(({ wrong }) => wrong)?.record;
   if (at === undefined) return [];
   const isTelling = (record: StoryRecord): boolean =>
@@ -93,7 +93,7 @@ export function cluesBehind(run: ToldRun, { message: { params }, host }: Finding
     .filter(
       (record) => !clues.some((clue) => clue.record === record && clue.fact !== undefined && "event" in clue.fact),
     )
-    .slice(0, trail.why === undefined ? 4 : 3)
+    .slice(0, chain.why === undefined ? 4 : 3)
     .map((record, rank) => ({ record, weight: rank < 2 ? Weight.ESSENTIAL : Weight.IMPORTANT }));
 }
 

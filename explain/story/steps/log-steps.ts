@@ -64,7 +64,7 @@ export function listLogSteps(run: ToldRun, turns: readonly StoryRecord[], since:
 /** Returns what programs kept logging or doing after the last fault, and had not done before the first one. */
 export function listLoopSteps(run: ToldRun, at: StoryRecord): Clue[] {
   const past = recordsIn(run, 0, at.time);
-  const struck = past.find((record) => is(record, "fault-began"))?.index ?? 0;
+  const injected = past.find((record) => is(record, "fault-began"))?.index ?? 0;
   const healed = past.findLast((record) => is(record, "fault-began", "fault-ended"))?.index ?? 0;
   const acts = past.filter((record) => is(record, "program-logged", "program-ended", "file-renamed"));
   const nameOf = (record: StoryRecord): string =>
@@ -72,7 +72,7 @@ export function listLoopSteps(run: ToldRun, at: StoryRecord): Clue[] {
   const isError = ([first]: readonly StoryRecord[]): number => Number(first !== undefined && "level" in first.data);
   return groupRecords(acts, nameOf)
     .filter((loop) => loop.filter(({ index }) => index > healed).length >= MIN_LOOP)
-    .filter((loop) => loop.filter(({ index }) => index < struck).length < MIN_LOOP)
+    .filter((loop) => loop.filter(({ index }) => index < injected).length < MIN_LOOP)
     .sort((one, other) => isError(other) - isError(one) || other.length - one.length)
     .slice(0, MAX_STEPS.ofLoops)
     .map((loop) => {

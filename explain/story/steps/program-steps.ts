@@ -5,7 +5,7 @@
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { findAdapterResult, findNodeOf } from "../answering-node.ts";
-import { clueAt, eventAt, Weight, type Clue, type Trail } from "../clues.ts";
+import { clueAt, eventAt, Weight, type Clue, type CausalChain } from "../clues.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { findBeginning, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { isFileCall, listChangedNames } from "../../facts/file-calls.ts";
@@ -26,7 +26,7 @@ const AFTER_HANG_UP = 10 * MILLISECOND;
 const AFTER_FAILURE = 10 * MILLISECOND;
 
 /** Tells how a program ended by itself; undefined if the node crashed in another way. */
-export function followProgramEnd(run: ToldRun, { host, time }: Finding): Trail | undefined {
+export function followProgramEnd(run: ToldRun, { host, time }: Finding): CausalChain | undefined {
   const own = recordsIn(run, 0, time).filter((record) => record.host === host);
   const end = own.findLast((record) => record.time === time && is(record, "program-ended"));
   if (end === undefined) return undefined;
@@ -59,7 +59,7 @@ function explainFailedCall(
   own: readonly StoryRecord[],
   end: StoryRecord,
   lines: readonly StoryRecord[],
-): Trail | undefined {
+): CausalChain | undefined {
   const past = own.filter(({ index }) => index < end.index);
   const call = past.findLast(
     (each) => isFailure(each) || isFileCall(each) || showsService(each) || is(each, "host-started"),
@@ -96,7 +96,7 @@ function explainFailedCall(
  * Tells a failure that a server has reported and survived; undefined if the trace lacks it. A thread or a process may fail
  * during any request, so only the story of a handler or an assertion says what the server had been asked.
  */
-export function followReportedFailure(run: ToldRun, finding: Finding): Trail | undefined {
+export function followReportedFailure(run: ToldRun, finding: Finding): CausalChain | undefined {
   const own = recordsIn(run, 0, finding.time).filter(({ host }) => host === finding.host);
   const kind = finding.kind === "handler-panicked" ? finding.kind : "program-assertion-broken";
   const report = own.findLast((each) => is(each, kind) && each.data.assertion === finding.message.params["assertion"]);

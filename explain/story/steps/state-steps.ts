@@ -7,7 +7,7 @@ import { is, recordsIn } from "../../facts/events.ts";
 import type { FieldChange } from "../../facts/field-history.ts";
 import { isDown } from "../../facts/outages.ts";
 import type { ToldRun } from "../told-run.ts";
-import type { FieldsChanged, State } from "../trails/facts.ts";
+import type { FieldsChanged, State } from "../chains/facts.ts";
 
 /** Finds the fields that a finding has compared, and the steps that changed them. */
 
@@ -119,7 +119,7 @@ function acrossRestarts(changes: readonly FieldChange[]): Change[] {
   });
 }
 
-/** Fields that change all the time, or that tell a person nothing. */
+/** Fields that change all the time, or that tell a reader nothing. */
 const UNTELLING =
   /(^|\.)(now|traced|digest|id|member|identity|incarnation|cluster|ready|\w+At|longestSilence|boundFor)$/;
 

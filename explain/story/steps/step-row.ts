@@ -5,7 +5,7 @@ import type { StoryStep } from "../story.ts";
 
 /**
  * Returns the record in whose row a step of the story stands. A story shows the change of a copy after all records of
- * the simulator's step. If a fault strikes several nodes at once, the last of those records is of another node.
+ * the simulator's step. If a fault hits several nodes at once, the last of those records is of another node.
  */
 export function findRowOfStep(
   { record, event, hosts, wrong, evidence }: StoryStep,

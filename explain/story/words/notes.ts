@@ -11,7 +11,7 @@ import { word } from "./word.ts";
  */
 export function notesOf(story: Story, isBrief = false): Message[] {
   const { needed, alikeWithout = false } = story.faults ?? {};
-  const calm = story.faults?.needless === true ? "note-needless-faults" : "note-no-fault";
+  const faultFree = story.faults?.needless === true ? "note-needless-faults" : "note-no-fault";
   const { copies, names = [], unlisted } = story;
   const refused = isBrief && story.wentOnServing === true ? undefined : story.refused;
   const showsOtherValue = names.some(({ of, real }) => of === "value" && real !== copies?.value);
@@ -20,7 +20,7 @@ export function notesOf(story: Story, isBrief = false): Message[] {
     ...describeSharedEpoch(story),
     ...(story.lossBound === undefined ? [] : [phrase("note-loss-bound", { bound: story.lossBound })]),
     ...(copies && showsOtherValue ? [word(phrase("note-followed", { missed: toChange(copies) }), story)] : []),
-    ...(alikeWithout ? [phrase("note-alike")] : needed === 0 ? [phrase(calm)] : []),
+    ...(alikeWithout ? [phrase("note-alike")] : needed === 0 ? [phrase(faultFree)] : []),
     ...(story.faults?.needlessHazard === true ? [phrase("note-needless-hazard")] : []),
     ...describeChoiceOfFaults(story),
     ...(unlisted === undefined ? [] : [phrase("note-unlisted", { count: unlisted })]),

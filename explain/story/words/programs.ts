@@ -7,7 +7,7 @@ const MAX_QUOTED = 110;
 
 export const PROGRAM_WORDINGS: Wordings<Exclude<ProgramFact, FileFact>> = {
   fault: wordFault,
-  "program-struck": ({ hosts: host, program, isKilled }) =>
+  "program-injected": ({ hosts: host, program, isKilled }) =>
     phrase(isKilled ? "why-program-killed" : "why-program-paused", { host, program }),
   recurring: (fact) => phrase(fact.lasted === undefined ? "times-first" : "repeats", fact),
   statement: (fact) =>

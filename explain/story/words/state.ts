@@ -6,7 +6,7 @@ import { printable } from "../../../messages/printable.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { Replica } from "../../facts/lineage.ts";
 import { messageOf } from "../../wording/record-message.ts";
-import type { FieldsChanged, State, StateFact, Stored } from "../trails/facts.ts";
+import type { FieldsChanged, State, StateFact, Stored } from "../chains/facts.ts";
 import { join, phrase, type Part, type Wordings } from "./phrase.ts";
 
 export const STATE_WORDINGS: Wordings<StateFact> = {

@@ -98,7 +98,7 @@ export class Descriptors {
       if (!mayRead(flags)) throw new Errno("EBADF");
       if (inode.type === "directory") throw new Errno("EISDIR");
       const at = position ?? file.position;
-      // A read at the end of the file needs no disk access, so no fault can strike it.
+      // A read at the end of the file needs no disk access, so no fault can hit it.
       if (at >= inode.size || buffer.length === 0) return 0;
       const count = this.readAt(file, inode, buffer, at);
       if (position === undefined) file.position += count;

@@ -1,6 +1,6 @@
 import { msg, type Translatable } from "../../../host/text/translatable.ts";
 
-/** A system call that changes the disk, or that a fault of the disk can strike. */
+/** A system call that changes the disk, or that a fault of the disk can hit. */
 export type DiskCall =
   | { readonly kind: "create" | "unlink" | "mkdir" | "rmdir" | "sync"; readonly path: string }
   | { readonly kind: "open" | "read" | "list" | "close"; readonly path: string }
@@ -26,7 +26,7 @@ export function isNumbered(call: DiskCall): boolean {
   return !onlyReads(call) && call.kind !== "close" && call.kind !== "chmod";
 }
 
-/** A fault that strikes a call: it fails with an error, or a write takes fewer bytes than it was given. */
+/** A fault that hits a call: it fails with an error, or a write takes fewer bytes than it was given. */
 export type InjectedFault = { readonly error: "EIO" | "ENOSPC" } | { readonly most: number };
 
 /** Describes a call in a few words. @param name returns the name to show for a path */

@@ -83,17 +83,17 @@ function adviceForFolder(calls: readonly DiskCall[]): Translatable | undefined {
 }
 
 function adviceForFault({ where, recording, point, afterFault }: Failure): Translatable | undefined {
-  const calls = recording.calls.filter(({ call, strike }) => strike !== undefined || isNumbered(call));
-  const [struck, ...later] = calls.slice(calls.findIndex(({ strike }) => strike !== undefined));
-  if (struck?.strike === undefined) return undefined;
-  const { call } = struck;
+  const calls = recording.calls.filter(({ call, injection }) => injection !== undefined || isNumbered(call));
+  const [injected, ...later] = calls.slice(calls.findIndex(({ injection }) => injection !== undefined));
+  if (injected?.injection === undefined) return undefined;
+  const { call } = injected;
   const name = nameOf(call.path);
   if (onlyReads(call))
     return msg`pass on the error when ${name} cannot be read: only ENOENT means that there is no data.`;
   if (where.fault?.run === "restart")
     return msg`write to a new file, and replace the old one only when all calls have succeeded.`;
   const goesOn = later[0]?.call.kind === "write" && later[0].call.path === call.path;
-  if ("most" in struck.strike && !goesOn)
+  if ("most" in injected.injection && !goesOn)
     return msg`check how many bytes write() has taken, and write the rest, or use writeFile().`;
   if (where.fault?.name === "partial-write")
     return msg`after a short write, go on with the bytes that are left, at their place in the file.`;
@@ -101,11 +101,11 @@ function adviceForFault({ where, recording, point, afterFault }: Failure): Trans
     return msg`let the save fail if a sync fails: the system may never write the data, even if a later sync succeeds.`;
   }
   const isRewritten = later.some((each) => each.call.kind === "truncate" || each.call.kind === "create");
-  if (call.kind === "rename" && isRewritten && point.acknowledged === struck.saved) {
+  if (call.kind === "rename" && isRewritten && point.acknowledged === injected.saved) {
     return msg`let the save fail if the rename fails, and leave the old file alone.`;
   }
   const isPublished = later.some((each) => each.call.kind === "rename" && each.call.path === call.path);
-  const isAcknowledged = point.acknowledged > struck.saved && recording.saves.length > struck.saved;
+  const isAcknowledged = point.acknowledged > injected.saved && recording.saves.length > injected.saved;
   if (isPublished || (isAcknowledged && "value" in recording.outcome && !isAppendedBehind(call, later))) {
     return msg`let the save fail when this call fails: the library ignores the error and goes on.`;
   }
@@ -114,13 +114,13 @@ function adviceForFault({ where, recording, point, afterFault }: Failure): Trans
   return msg`write to a new file, and replace the old one only when all calls have succeeded.`;
 }
 
-/** Whether `call`, which a fault struck, is a write that is followed by a successful write further on in the file. */
+/** Whether `call`, which a fault hit, is a write that is followed by a successful write further on in the file. */
 function isAppendedBehind(call: DiskCall, later: Failure["recording"]["calls"]): boolean {
   return (
     call.kind === "write" &&
     later.some(
-      ({ call: next, strike }) =>
-        strike === undefined && next.kind === "write" && next.path === call.path && next.position > call.position,
+      ({ call: next, injection }) =>
+        injection === undefined && next.kind === "write" && next.path === call.path && next.position > call.position,
     )
   );
 }

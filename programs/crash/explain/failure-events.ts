@@ -29,9 +29,12 @@ export function eventsOf({ where, recording, point, afterFault }: Failure): Fail
   const isEnd = where.fault !== undefined && afterFault !== "kill" && point === recording.points.at(-1);
   const calls = recording.calls
     .slice(0, isEnd ? undefined : point.begun)
-    .filter(({ call, strike }) => isNumbered(call) || call.kind === "chmod" || strike !== undefined);
-  const struck = calls.findIndex(({ strike }) => strike !== undefined);
-  const start = Math.max(0, Math.min(calls.length - MAX_CALLS, struck === -1 ? Infinity : struck - CALLS_BEFORE_FAULT));
+    .filter(({ call, injection }) => isNumbered(call) || call.kind === "chmod" || injection !== undefined);
+  const injected = calls.findIndex(({ injection }) => injection !== undefined);
+  const start = Math.max(
+    0,
+    Math.min(calls.length - MAX_CALLS, injected === -1 ? Infinity : injected - CALLS_BEFORE_FAULT),
+  );
   const events: FailureEvent[] = [];
   const add = (kind: FailureEvent["kind"], ...text: Line): void => void events.push({ kind, text });
   if (where.fault?.run === "restart") add("omitted", msg`After the workload, the library is opened again:`);
@@ -49,7 +52,7 @@ export function eventsOf({ where, recording, point, afterFault }: Failure): Fail
   };
   let place: string | undefined;
   for (const recorded of calls.slice(start, start + MAX_CALLS)) {
-    const { call, callers, strike, saved } = recorded;
+    const { call, callers, injection, saved } = recorded;
     explainSaves(saved);
     const [caller] = callers();
     if (caller !== undefined && caller !== place) add("place", sourceLine(caller));
@@ -58,7 +61,7 @@ export function eventsOf({ where, recording, point, afterFault }: Failure): Fail
       recorded === calls.at(-1) && point.torn !== undefined && point.isCovered
         ? msg`cut off after ${point.torn} bytes`
         : undefined;
-    const remark = torn ?? (strike && describeStrike(strike));
+    const remark = torn ?? (injection && describeInjection(injection));
     const text = [describeCall(call, nameOf), ...(remark === undefined ? [] : [" ← ", remark])];
     events.push({ kind: "call", text, ...(isNumbered(call) ? { call: recorded.calls } : {}) });
   }
@@ -79,9 +82,9 @@ function* describeCrashes(where: Failure["where"], afterFault: Failure["afterFau
   if (where.resumed === true) yield msg`check recovers, and the workload runs again`;
 }
 
-function describeStrike(strike: InjectedFault): Translatable {
-  if ("most" in strike) return msg`only ${strike.most} bytes fit on the disk`;
-  return strike.error === "EIO" ? msg`fails with an I/O error` : msg`fails: the disk is full`;
+function describeInjection(injection: InjectedFault): Translatable {
+  if ("most" in injection) return msg`only ${injection.most} bytes fit on the disk`;
+  return injection.error === "EIO" ? msg`fails with an I/O error` : msg`fails: the disk is full`;
 }
 
 /** Returns the place of a call with the text of its line. */

@@ -39,9 +39,9 @@ function causeOf({ where: { crashes, fault }, afterFault }: Failure): Translatab
   if (fault === undefined) {
     return crashes.at(-1)?.state === undefined ? msg`the process was killed` : msg`a power loss`;
   }
-  const struck = fault.name === "io-error" ? msg`an I/O error` : msg`the disk was full`;
-  if (afterFault === undefined) return struck;
-  return afterFault === "kill" ? msg`${struck} and the process was killed` : msg`${struck} and a power loss`;
+  const injected = fault.name === "io-error" ? msg`an I/O error` : msg`the disk was full`;
+  if (afterFault === undefined) return injected;
+  return afterFault === "kill" ? msg`${injected} and the process was killed` : msg`${injected} and a power loss`;
 }
 
 function fileLines({ found }: Failure): Line[] {

@@ -63,7 +63,7 @@ function registerThread(): void {
     try {
       port1.postMessage(contentUrl(specifier) ?? null);
     } catch {
-      // A fault has struck the read.
+      // A fault has hit the read.
       port1.postMessage(null);
     }
   });

@@ -29,7 +29,7 @@ export interface ProcessMachine {
    * Fails the test because the process did something with a real file, such as "tried to change /etc/hosts", or for
    * another reason.
    */
-  refuse(deed: string, reason?: string): never;
+  refuse(userAction: string, reason?: string): never;
 }
 
 /** One run of a program, from its start to its end or its crash. */

@@ -71,10 +71,10 @@ export function codeOf(error: unknown): Errno | undefined {
 /**
  * Ends the run without a verdict, because whatever the program did next might be our gap and not its bug.
  *
- * @param deed continues the words "the program"
+ * @param action continues the words "the program"
  */
-export function stopAtGap(deed: string, remedy?: string): never {
-  throw new ProgramStopped(describeGap(deed, remedy));
+export function stopAtGap(userAction: string, remedy?: string): never {
+  throw new ProgramStopped(describeGap(userAction, remedy));
 }
 
 export function describeGap(words: string, remedy = "see docs/limits.md#servers-that-cannot-run"): string {

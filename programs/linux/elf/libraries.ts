@@ -8,7 +8,7 @@ import type { LinkedProgram } from "../linux-program.ts";
 import { readImage, type Image } from "./image.ts";
 
 const SETTINGS = { file: "/etc/ld.so.conf", folder: "/etc/ld.so.conf.d" } as const;
-const USUAL_FOLDERS = [
+const DEFAULT_FOLDERS = [
   "/lib/x86_64-linux-gnu",
   "/usr/lib/x86_64-linux-gnu",
   "/lib64",
@@ -125,5 +125,5 @@ function listSystemFolders(): string[] {
   const configured = files.flatMap((file) =>
     existsSync(file) ? (readFileSync(file, "utf8").match(/^\/\S*/gm) ?? []) : [],
   );
-  return [...configured, ...USUAL_FOLDERS];
+  return [...configured, ...DEFAULT_FOLDERS];
 }

@@ -31,8 +31,8 @@ export function mountProgramFiles(
   const listed = [...named, ...listHostFolders(placeLibraries(later))];
 
   const name = basename(executable.path);
-  const usualPath = `${OWN_FOLDER}/bin/${name}`;
-  const own = listHostFolders([{ path: executable.path, at: usualPath }, ...placeLibraries(libraries)]);
+  const defaultPath = `${OWN_FOLDER}/bin/${name}`;
+  const own = listHostFolders([{ path: executable.path, at: defaultPath }, ...placeLibraries(libraries)]);
   const copies = shown.filter(({ file }) => file.path === executable.file.path);
   // The dynamic loader tries many paths in our folder. As one mount, it refuses them without a turn of the simulator.
   const ownFolder = { at: OWN_FOLDER, entries: [], hiddenLinks: [] };
@@ -45,7 +45,7 @@ export function mountProgramFiles(
   const images = new Map([...plugins, ...later.values(), ...starting].map((image) => [image.file.path, image]));
   return {
     hostTree: new HostTree([ownFolder, ...own, ...listed]),
-    programPath: (copies.find(({ at }) => basename(at) === name) ?? copies[0])?.at ?? usualPath,
+    programPath: (copies.find(({ at }) => basename(at) === name) ?? copies[0])?.at ?? defaultPath,
     images,
     held: [...new Map(held.map((file) => [file.path, file])).values()],
     ...(hostFolders.length === 0 && { findUnnamedLibrary: createLibrarySearch(linked, images) }),

@@ -19,14 +19,14 @@ const UPTIME = 86_400_000_000_000n;
 /** Programs rely on two readings being different. shim/clocks.h has the same two numbers. */
 const READING_TIME = 100;
 const NANOSECONDS = BigInt(SECOND);
-/** Linux looks at timers on processor time only once in a tick. */
+/** Linux looks at timers on CPU time only once in a tick. */
 const TICK = MILLISECOND;
-/** A negative id is that of a clock of processor time. It has this bit for a thread, and its owner's id above it. */
+/** A negative id is that of a clock of CPU time. It has this bit for a thread, and its owner's id above it. */
 const OF_THREAD = 4;
 
 /** A process or a thread. Computing takes no simulated time, so its calls and readings of clocks stand for its work. */
 interface ProcessorUser {
-  readonly processorTime: Duration;
+  readonly cpuTime: Duration;
 }
 
 /** The clocks of a machine, and the timers that run on them. */
@@ -45,12 +45,12 @@ export class Clocks {
   read(clock: number): bigint {
     this.kernel.guest.now += READING_TIME;
     const user = this.findUser(clock);
-    return user === undefined ? BigInt(this.now) + this.offsetOf(clock) : BigInt(user.processorTime);
+    return user === undefined ? BigInt(this.now) + this.offsetOf(clock) : BigInt(user.cpuTime);
   }
 
-  /** @param user makes it a duration of processor time */
+  /** @param user makes it a duration of CPU time */
   after(duration: Duration, user?: ProcessorUser): Deadline {
-    if (user !== undefined) return this.whenUsed(user, user.processorTime + duration);
+    if (user !== undefined) return this.whenUsed(user, user.cpuTime + duration);
     const deadline = this.now + duration;
     return () => deadline;
   }
@@ -59,7 +59,7 @@ export class Clocks {
     return user === undefined ? () => Number(time - this.offsetOf(clock)) : this.whenUsed(user, Number(time));
   }
 
-  /** Returns whose processor time a clock shows; undefined for any other clock. */
+  /** Returns whose CPU time a clock shows; undefined for any other clock. */
   findUser(given: number): ProcessorUser | undefined {
     const { thread, process, processes } = this.kernel;
     const clock = int(given);
@@ -81,7 +81,7 @@ export class Clocks {
   /** Returns a deadline that recedes while its user waits. */
   private whenUsed(user: ProcessorUser, time: Duration): Deadline {
     return () => {
-      const left = time - user.processorTime;
+      const left = time - user.cpuTime;
       return this.now + (left > 0 ? Math.max(left, TICK) : left);
     };
   }
@@ -97,7 +97,7 @@ export class Clocks {
 /** A timer of setitimer, timer_create or timerfd_create. */
 export class Timer {
   interval: Duration = 0;
-  /** Defined for a timer on processor time. */
+  /** Defined for a timer on CPU time. */
   readonly user: ProcessorUser | undefined;
   private readonly clocks: Clocks;
   private readonly fire: (expirations: number) => void;

@@ -14,7 +14,7 @@ const LOOKUPS = new Map(
 );
 const EXECVE = numberOfCall("execve");
 const NOT_FOUND = -numberOfError("ENOENT");
-const USUAL_FOLDER = /^(\/usr(\/local)?)?\/s?bin$/;
+const DEFAULT_FOLDER = /^(\/usr(\/local)?)?\/s?bin$/;
 const SHELL = /^((a|ba|da|k|mk|z)?sh|busybox)$/;
 /** A shell complains as soon as its search has failed. */
 const COMPLAINT_TIME = 10 * MILLISECOND;
@@ -56,7 +56,7 @@ export class MissingPrograms {
     const isRepeated = name === this.searched.get(thread)?.name;
     if (!isRepeated) this.endSearch(thread);
     if (result === 0) this.searched.delete(thread);
-    else if (thread.call === EXECVE || USUAL_FOLDER.test(dir)) {
+    else if (thread.call === EXECVE || DEFAULT_FOLDER.test(dir)) {
       // A root folder is complete, so one look into it is only the test of a file.
       const isSearch = isRepeated || thread.call === EXECVE || this.kernel.files.tree.root === undefined;
       const isStart = thread.call === EXECVE || SHELL.test(posix.basename(thread.process.program.path));

@@ -13,9 +13,9 @@ import type { Process, Thread } from "./process.ts";
 const INTERPRETER = /^(python[\d.]*|(ba|da)?sh)$/;
 const SCRIPT = /^\S+\.(py|sh)$/;
 
-interface Strike {
+interface Injection {
   readonly how: ProgramFaultKind;
-  /** The starts of the program that ran when the fault began. A later one is not struck. */
+  /** The starts of the program that ran when the fault began. A later one is not hit. */
   readonly started: ReadonlySet<StartedProgram>;
   readonly onExit: () => void;
 }
@@ -26,7 +26,7 @@ interface Strike {
  */
 export class RunningPrograms {
   private readonly kernel: LinuxKernel;
-  private readonly strikes = new Set<Strike>();
+  private readonly injections = new Set<Injection>();
   private readonly killed = new WeakSet<StartedProgram>();
   private hasKillsDue = false;
 
@@ -35,8 +35,8 @@ export class RunningPrograms {
   }
 
   /** Whether a fault of a program lasts now. The other programs may then give up. */
-  get isStruck(): boolean {
-    return this.strikes.size > 0;
+  get isAffected(): boolean {
+    return this.injections.size > 0;
   }
 
   list(): RunningProgram[] {
@@ -50,26 +50,26 @@ export class RunningPrograms {
     });
   }
 
-  strike(name: string, how: ProgramFaultKind, onExit: () => void): ProgramFault {
-    const struck = this.listSurvivors().filter(({ program }) => nameProgram(program) === name);
-    const strike = { how, started: new Set(struck.map(({ program }) => program)), onExit };
-    const hasMain = struck.some((process) => this.kernel.service.isMain(process));
-    this.strikes.add(strike);
-    if (how === "kill") for (const program of strike.started) this.killed.add(program);
-    else for (const { threads } of struck) threads.forEach(stopThread);
+  inject(name: string, how: ProgramFaultKind, onExit: () => void): ProgramFault {
+    const injected = this.listSurvivors().filter(({ program }) => nameProgram(program) === name);
+    const injection = { how, started: new Set(injected.map(({ program }) => program)), onExit };
+    const hasMain = injected.some((process) => this.kernel.service.isMain(process));
+    this.injections.add(injection);
+    if (how === "kill") for (const program of injection.started) this.killed.add(program);
+    else for (const { threads } of injected) threads.forEach(stopThread);
     this.hasKillsDue ||= how === "kill";
     return {
       end: () => {
-        this.strikes.delete(strike);
+        this.injections.delete(injection);
         if (how === "pause")
-          for (const process of struck) this.kernel.signals.send(process, createSignal(SIGNAL.SIGCONT, CAUSE.KERNEL));
+          for (const process of injected) this.kernel.signals.send(process, createSignal(SIGNAL.SIGCONT, CAUSE.KERNEL));
         return { isWhole: how === "pause" || (!hasMain && this.list().some((each) => each.name === name)) };
       },
     };
   }
 
   reportExit(): void {
-    for (const { onExit } of this.strikes) onExit();
+    for (const { onExit } of this.injections) onExit();
   }
 
   isKilled({ program }: Process): boolean {
@@ -78,8 +78,8 @@ export class RunningPrograms {
 
   /** As after SIGSTOP, a thread still finishes its wait for the disk, and SIGKILL still ends it. */
   isPaused({ process, isEnding, wait }: Thread): boolean {
-    if (!this.isStruck || isEnding || wait?.isInterruptible === false) return false;
-    return [...this.strikes].some(({ how, started }) => how === "pause" && started.has(process.program));
+    if (!this.isAffected || isEnding || wait?.isInterruptible === false) return false;
+    return [...this.injections].some(({ how, started }) => how === "pause" && started.has(process.program));
   }
 
   /** Call this before a thread is chosen. */

@@ -5,7 +5,7 @@ import type { Thread } from "../kernel/process.ts";
 import { formatFailedCall } from "./call-log.ts";
 
 /** Healthy programs get these errors all the time, or fall back to another call after them. */
-const USUAL_ERRORS = ["EAGAIN", "EINPROGRESS", "EINTR", "ENOSYS", "ENOTTY", "ERESTART", "ESPIPE"];
+const DEFAULT_ERRORS = ["EAGAIN", "EINPROGRESS", "EINTR", "ENOSYS", "ENOTTY", "ERESTART", "ESPIPE"];
 /** With these calls, EAGAIN means that somebody else has a lock. */
 const LOCKING = ["flock", "fcntl"];
 /** A thread that succeeds in one of these has gone on with its work. It may still write and close before it gives up. */
@@ -59,7 +59,7 @@ export class FailedCalls {
 
   private noteFailure(thread: Thread, code: string): void {
     const name = nameOfCall(thread.call);
-    const isUsual = USUAL_ERRORS.includes(code) && !(code === "EAGAIN" && LOCKING.includes(name));
+    const isUsual = DEFAULT_ERRORS.includes(code) && !(code === "EAGAIN" && LOCKING.includes(name));
     if (isUsual || name === "futex" || thread.call >= FIRST_HOOK || thread.process.addressSpace.loader.isStarting)
       return;
     const call = { name, code, text: this.hasArguments ? formatFailedCall(thread) : undefined };

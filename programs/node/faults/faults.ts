@@ -10,8 +10,8 @@ import type { SimulatedNode } from "../simulated-node.ts";
 import type { ProgramWorld } from "../world.ts";
 import type { Aim } from "./moments.ts";
 
-/** A fault that has struck. */
-export interface StruckFault {
+/** A fault that has been injected. */
+export interface TriggeredFault {
   /** The same in every run of the seed in which the fault is asked for. */
   readonly id: string;
   readonly text: string;
@@ -33,7 +33,7 @@ interface Fault {
   readonly ending?: string;
 }
 
-/** Why faults strike now, if the test has not simply called for them. */
+/** Why faults hit now, if the test has not simply called for them. */
 interface Occasion {
   /** Identifies a drawn fault, whose place among the others may change when some are left out. */
   readonly draw?: number;
@@ -41,7 +41,7 @@ interface Occasion {
   readonly moment?: string;
 }
 
-const DEEDS = { file: "made the call:", receive: "received", send: "sent" } as const;
+const USER_ACTIONS = { file: "made the call:", receive: "received", send: "sent" } as const;
 
 const NOTHING: EndFault = () => undefined;
 
@@ -55,7 +55,7 @@ export function isFatal(kind: FaultKind | undefined): boolean {
  * matter.
  */
 export class Faults {
-  readonly struck: StruckFault[] = [];
+  readonly injected: TriggeredFault[] = [];
   /** The calls of `randomFaults` whose duration is not over. */
   schedules = 0;
   /** The number of faults that have been drawn. */
@@ -72,20 +72,20 @@ export class Faults {
     this.omitted = omitted;
   }
 
-  /** Lets faults strike on an occasion, which their ids and texts then mention. */
-  on<T>(occasion: Occasion, strike: () => T): T {
+  /** Lets faults hit on an occasion, which their ids and texts then mention. */
+  on<T>(occasion: Occasion, inject: () => T): T {
     this.occasion = occasion;
     try {
-      return strike();
+      return inject();
     } finally {
       this.occasion = undefined;
     }
   }
 
-  /** Waits for a moment of a program, and lets faults strike at it. @returns a function that ends the wait */
-  aim(aim: Aim, kind: FaultKind | undefined, strike: (moment: string, text: string) => void): () => boolean {
+  /** Waits for a moment of a program, and lets faults hit at it. @returns a function that ends the wait */
+  aim(aim: Aim, kind: FaultKind | undefined, inject: (moment: string, text: string) => void): () => boolean {
     return this.world.moments.wait(aim, (text) => {
-      const act = (): void => strike(`right after ${aim.node} ${DEEDS[aim.moment]} ${text}`.trimEnd(), text);
+      const act = (): void => inject(`right after ${aim.node} ${USER_ACTIONS[aim.moment]} ${text}`.trimEnd(), text);
       // Let the process handle the message first. Otherwise, the fault would be the same as one before its arrival.
       if (isFatal(kind) && aim.moment === "receive") this.world.node(aim.node).process?.job(act);
       else act();
@@ -96,7 +96,7 @@ export class Faults {
     const node = this.program(name);
     if (verb === "kill") node.completeKill();
     const applies = node.machine.running && !node.isBeingKilled;
-    return this.strike({ kind: "kill", text: `${verb} ${name}`, host: name }, applies, () => {
+    return this.inject({ kind: "kill", text: `${verb} ${name}`, host: name }, applies, () => {
       if (verb === "kill" && this.occasion?.moment === undefined) node.sendKill();
       else node.kill();
       return () => node.start();
@@ -106,14 +106,14 @@ export class Faults {
   signal(name: string, signal: NodeJS.Signals): void {
     this.program(name).completeKill();
     const { process } = this.program(name);
-    this.strike({ kind: signal, text: `send ${signal} to ${name}`, host: name }, process !== undefined, () =>
+    this.inject({ kind: signal, text: `send ${signal} to ${name}`, host: name }, process !== undefined, () =>
       process?.signal(signal),
     )();
   }
 
   powerLoss(name: string): EndFault {
     const node = this.program(name);
-    return this.strike({ kind: "power-loss", text: `power loss of ${name}`, host: name }, true, () => {
+    return this.inject({ kind: "power-loss", text: `power loss of ${name}`, host: name }, true, () => {
       node.powerLoss();
       return () => node.start();
     });
@@ -129,7 +129,7 @@ export class Faults {
     const { machine } = this.program(name);
     this.program(name).completeKill();
     const fault = { kind: "pause", text: `pause ${name}`, host: name, ending: `resume ${name}` };
-    return this.strike(fault, machine.running && !machine.paused, () => {
+    return this.inject(fault, machine.running && !machine.paused, () => {
       const effect = pause(machine);
       return () => effect.end();
     });
@@ -184,7 +184,7 @@ export class Faults {
   stepClock(name: string, by: Duration): void {
     const { clock } = this.world.node(name).machine;
     const fault = { kind: "clock-step", text: `step the clock of ${name} by ${by / MILLISECOND} ms`, host: name };
-    this.strike(fault, true, () => clock.stepWall(Math.round(by / 1_000)))();
+    this.inject(fault, true, () => clock.stepWall(Math.round(by / 1_000)))();
   }
 
   /** Returns the partitions and pauses that have not ended. */
@@ -196,7 +196,7 @@ export class Faults {
 
   /** A number that grows with each fault, and whenever a program listens again after a restart. */
   get period(): number {
-    return [...this.world.nodes.values()].reduce((sum, node) => sum + node.listenedIn, this.struck.length);
+    return [...this.world.nodes.values()].reduce((sum, node) => sum + node.listenedIn, this.injected.length);
   }
 
   /** Returns {@link period} if all faults so far have ended and the nodes are up. */
@@ -224,7 +224,7 @@ export class Faults {
   }
 
   private reset(name: string, text: string, tellPeer: (end: SimulatedConnection) => void): EndFault {
-    this.strike({ kind: "connection-reset", text, host: this.world.node(name).name }, true, () => {
+    this.inject({ kind: "connection-reset", text, host: this.world.node(name).name }, true, () => {
       for (const end of this.world.simulation.network.connectionsOf(name)) {
         end.peerReset();
         tellPeer(end);
@@ -234,14 +234,14 @@ export class Faults {
   }
 
   private cut(text: string, host: string, rule: Rule): EndFault {
-    return this.strike({ kind: "partition", text, host, ending: `heal: ${text}` }, true, () => {
+    return this.inject({ kind: "partition", text, host, ending: `heal: ${text}` }, true, () => {
       const guard = this.world.simulation.network.addRule(rule);
       return () => guard.remove();
     });
   }
 
   /** @param applies false if it would change nothing, like killing what is not running */
-  private strike(fault: Fault, applies: boolean, begin: () => EndFault | void): EndFault {
+  private inject(fault: Fault, applies: boolean, begin: () => EndFault | void): EndFault {
     const { kind, text, host, ending } = fault;
     const { draw, moment } = this.occasion ?? {};
     const { journal, simulation, isOver, lateWork } = this.world;
@@ -253,7 +253,7 @@ export class Faults {
     if (kind !== "kill") for (const node of this.world.nodes.values()) node.completeKill();
     const trace = (edge: string): void => simulation.kernel.traceWorld(host, { kind: edge, fault: kind, detail: text });
     const told = moment === undefined ? text : `${text}, ${moment}`;
-    this.struck.push({ id, text: told, time: simulation.kernel.now, isDrawn: draw !== undefined });
+    this.injected.push({ id, text: told, time: simulation.kernel.now, isDrawn: draw !== undefined });
     journal.add("fault", "", told);
     trace("fault-began");
     const undo = outside(begin);

@@ -32,17 +32,17 @@ const OTHER_AIMS: readonly Moment[] = ["send", "receive"];
  */
 const MAX_MOMENTS = [2, 8, 32];
 
-/** How long an aimed fault waits for its moment before it strikes anyway. */
-const PATIENCE = 5 * SECOND;
+/** How long an aimed fault waits for its moment before it hits anyway. */
+const CLIENT_TIMEOUT = 5 * SECOND;
 
 const USUAL_GAP = 5_000;
 const MAX_COUNT = 10_000;
 
 /**
- * Draws faults and schedules them. All random numbers are drawn before the first fault strikes, so leaving out one
+ * Draws faults and schedules them. All random numbers are drawn before the first fault is injected, so leaving out one
  * fault does not change the others.
  *
- * @returns the nodes that the faults may strike
+ * @returns the nodes that the faults may hit
  */
 export function scheduleRandomFaults(
   world: ProgramWorld,
@@ -67,7 +67,7 @@ export function scheduleRandomFaults(
     const victims = random.shuffle([...new Set(nodes)]);
     const inject = drawFault(faults, random, kind, victims);
     const length = random.between(1, random.pick(MAX_LENGTHS) * MILLISECOND);
-    const strike = (moment?: string): void => {
+    const injectFault = (moment?: string): void => {
       const ends = faults.on(moment === undefined ? { draw } : { draw, moment }, inject);
       for (const end of ends) simulation.at(Math.max(0, Math.min(length, deadline - simulation.kernel.now - 1)), end);
     };
@@ -75,10 +75,10 @@ export function scheduleRandomFaults(
     // Many tests do all their work in the first milliseconds.
     const start = aim !== undefined && random.chance(1, 4) ? 0 : random.below(span);
     simulation.at(start, () => {
-      if (aim === undefined) return strike();
-      const giveUp = faults.aim(aim, kind, strike);
-      simulation.at(Math.min(PATIENCE, Math.floor((span - start) / 2)), () => {
-        if (giveUp()) strike();
+      if (aim === undefined) return injectFault();
+      const giveUp = faults.aim(aim, kind, injectFault);
+      simulation.at(Math.min(CLIENT_TIMEOUT, Math.floor((span - start) / 2)), () => {
+        if (giveUp()) injectFault();
       });
     });
   }

@@ -43,8 +43,8 @@ export function describeFailedCall(error: unknown): FailedCall | undefined {
 
 /** Returns the words for a refusal that follow "the program". */
 export function describeRefusal({ parts }: NotSimulatedError): string {
-  const { deed, reason, places } = parts;
+  const { userAction, reason, places } = parts;
   const [explanation, remedy = ""] = reason.split(/[:;] (.*)/s);
   const where = places.length === 0 ? "" : ` at ${places.join(" ← ")}`;
-  return `${deed}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason}. ${REAL_NODE}`;
+  return `${userAction}${where}, ${FOR_TESTS.test(remedy) ? explanation : reason}. ${REAL_NODE}`;
 }

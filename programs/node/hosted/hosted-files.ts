@@ -61,7 +61,7 @@ export class HostedFiles extends Descriptors {
     this.withCurrent(fd, () => super.truncate(fd, size));
   }
 
-  /** Closes the files of a process that has ended. That is no call, so no fault strikes it. */
+  /** Closes the files of a process that has ended. That is no call, so no fault hits it. */
   override closeAll(): void {
     for (const { inode } of this.opened.values()) this.disk.volumeOf(inode).letGo(inode);
     this.opened.clear();

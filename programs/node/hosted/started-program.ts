@@ -164,7 +164,7 @@ export class StartedProgram implements ProcessOwner, DeviceCaller {
           if (!this.disk.isOnDevice(target)) return process.background(resolve);
           process.awaitEvent(resolve, (done) => this.device.awaitTurn(process.host.random("pool"), done));
         }),
-      refuse: (deed, reason) => process.refuse(deed, reason),
+      refuse: (userAction, reason) => process.refuse(userAction, reason),
     };
     return { ...beginProcess(this.disk), cwd: this.program.cwd, machine };
   }

@@ -202,10 +202,10 @@ export class Loader {
   /**
    * Node lets no cycle pass through `require()` of an ES module. TypeScript may be meant as CommonJS, which allows it.
    */
-  private refuseCycle(module: AnyModule, deed: string): void {
+  private refuseCycle(module: AnyModule, userAction: string): void {
     const isRunning = module instanceof EsModule ? module.isRunning : this.cache[module.file]?.loaded === false;
     if (isRunning && !TYPESCRIPT.test(module.file)) {
-      throw nodeError("ERR_REQUIRE_CYCLE_MODULE", `Cannot ${deed} in a cycle.`);
+      throw nodeError("ERR_REQUIRE_CYCLE_MODULE", `Cannot ${userAction} in a cycle.`);
     }
   }
 

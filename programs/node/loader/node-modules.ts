@@ -64,10 +64,10 @@ function standInFor(node: NodeProcess, id: string, { functions, values, reason }
   return { ...Object.fromEntries(refusals), ...values };
 }
 
-function refusing(node: NodeProcess, deed: string, reason?: string): () => never {
+function refusing(node: NodeProcess, userAction: string, reason?: string): () => never {
   // No arrow, because it may be called with `new`.
   return function () {
-    return node.refuse(deed, reason);
+    return node.refuse(userAction, reason);
   };
 }
 

@@ -95,8 +95,8 @@ export function listRefusedFunctions(): RefusedFunctions[] {
 export function patchRefusals(patches: Patches): void {
   const refuse = (label: string, owner: object, names: RegExp, reason?: string): void => {
     for (const name of functionsOf(owner, names)) {
-      const deed = /^[A-Z]/.test(name) ? `created a ${label}${name}` : `called ${label}${name}()`;
-      patches.replace(owner, name, (node) => node.refuse(deed, reason));
+      const userAction = /^[A-Z]/.test(name) ? `created a ${label}${name}` : `called ${label}${name}()`;
+      patches.replace(owner, name, (node) => node.refuse(userAction, reason));
     }
   };
   for (const { label, owners, names, reason } of listRefusedFunctions()) {

@@ -77,14 +77,14 @@ export function setTripwire(patches: Patches): void {
  */
 function stop(node: NodeProcess, type: string, resource: object): void {
   const known = [...REPLACED, ...NOT_SIMULATED].find(([types]) => types.test(type));
-  const deed = `used a real ${known?.[1] ?? `resource of the type ${type}`}`;
+  const userAction = `used a real ${known?.[1] ?? `resource of the type ${type}`}`;
   const reason = known !== undefined && REPLACED.includes(known) ? KEPT_ORIGINAL : undefined;
-  const error = outside(() => new NotSimulatedError(node.name, deed, reason));
+  const error = outside(() => new NotSimulatedError(node.name, userAction, reason));
   // Wait until the job ends: a patch that is reached in the meantime has a better explanation.
   node.world.afterJob.push(() => {
     if (!discarded.has(resource)) node.world.refused(error);
   });
   for (const name of STARTERS) {
-    if (name in resource) Object.defineProperty(resource, name, { value: () => node.refuse(deed, reason) });
+    if (name in resource) Object.defineProperty(resource, name, { value: () => node.refuse(userAction, reason) });
   }
 }

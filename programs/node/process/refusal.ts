@@ -8,7 +8,8 @@ const OWN_FOLDER = `${dirname(fileURLToPath(import.meta.url)).replace(/\/process
 
 const SIMULATOR_FOLDER = OWN_FOLDER.replace(/programs\/node\/$/, "sim/");
 
-const USUAL_REASON = "which is not simulated: turn that off in the test, or replace its module with the option modules";
+const DEFAULT_REASON =
+  "which is not simulated: turn that off in the test, or replace its module with the option modules";
 
 /** Every refusal ends with this, because Node's own executable has all that the simulated Node lacks. */
 export const REAL_NODE =
@@ -32,7 +33,7 @@ export function shownPath(path: string): string {
 /** What the message of a refusal consists of. */
 interface RefusalParts {
   readonly node: string;
-  readonly deed: string;
+  readonly userAction: string;
   readonly reason: string;
   readonly places: readonly string[];
 }
@@ -43,13 +44,13 @@ export class NotSimulatedError extends Error {
   // This field uses `#`, so that a test runner does not print the message twice.
   readonly #parts: RefusalParts;
 
-  constructor(node: string, deed: string, reason = USUAL_REASON) {
+  constructor(node: string, userAction: string, reason = DEFAULT_REASON) {
     const places = callers();
     // The module that did it, and the line of the user's own code that led there.
     const shown = new Set([places[0], places.find((place) => !place.includes("/node_modules/"))]);
     const lines = [...shown].flatMap((place) => (place === undefined ? [] : shownPath(originalPlaces(place))));
-    super(`${[`${node} ${deed}, ${reason}`, ...lines].join("\n    at ")}\n${REAL_NODE}`);
-    this.#parts = { node, deed, reason, places: lines };
+    super(`${[`${node} ${userAction}, ${reason}`, ...lines].join("\n    at ")}\n${REAL_NODE}`);
+    this.#parts = { node, userAction, reason, places: lines };
   }
 
   get parts(): RefusalParts {

@@ -1,4 +1,4 @@
-import { decodedValue, defaultName, type MessageName, type SentMessage } from "../../../host/message-name.ts";
+import { decodedValue, commonName, type MessageName, type SentMessage } from "../../../host/message-name.ts";
 import { OPCODES, readFrameHead, readPayload, readWholeFrame, type FrameHead } from "../../../host/web-socket-frame.ts";
 import { firstBytes, MAX_BYTES } from "./message-text.ts";
 
@@ -34,7 +34,7 @@ export function nameWebSocketMessage({ bytes, value }: SentMessage): MessageName
   if (frame === undefined) return undefined;
   const kind = kindOf(frame);
   const content = kind === "" && !frame.isCompressed ? decodedValue(readPayload(bytes, frame)) : undefined;
-  const named = defaultName({ value: content, request: undefined });
+  const named = commonName({ value: content, request: undefined });
   if (named !== undefined) return { ...named, name: `WebSocket ${named.name}` };
   return { name: `WebSocket ${kind || `${frame.payload} B`}`, routine: frame.opcode >= OPCODES.ping };
 }

@@ -122,13 +122,13 @@ export class LateWork {
   }
 
   /** Called for what the test must not do so late: "called sim.kill()". */
-  did(deed: string, stack = new CallStack()): void {
+  did(userAction: string, stack = new CallStack()): void {
     const { ownWork } = this.world;
-    const step = this.isNew(`${deed} ${this.firing?.place} ${stack.frames.join()}`) && ownWork.graph?.step(stack);
+    const step = this.isNew(`${userAction} ${this.firing?.place} ${stack.frames.join()}`) && ownWork.graph?.step(stack);
     // Excuse code that continues from a promise and has lost a race. A direct call from a timer is never excused.
     if (!step || (step.cause?.promise !== undefined && isGivenUp(step))) return;
     const place = stack.places.find((each) => ownWork.isOwn(each)) ?? stack.places[0];
-    outside(() => this.fail([`${this.actor()} ${deed} afterwards${place ? `, at ${shownPath(place)}` : ""}`]));
+    outside(() => this.fail([`${this.actor()} ${userAction} afterwards${place ? `, at ${shownPath(place)}` : ""}`]));
   }
 
   private async fireEarly(pending: () => Work[], { rounds, length }: typeof EARLY | typeof LOOPS): Promise<void> {

@@ -224,7 +224,7 @@ export function methodsOfWorkload({ operations, probe }: Workload): MethodTable 
 
 /**
  * The adapter check only asks for a proper result. Whether the results fit together is left to
- * runs/workloads/calm-repetition.ts.
+ * runs/workloads/fault-free-repetition.ts.
  */
 function methodOf(operation: WorkloadOperation, isProbe: boolean): MethodDefinition {
   const { name, answer, run, weight, readOnly } = operation;

@@ -46,8 +46,8 @@ export class AdapterCheck {
       // first one has succeeded, so its error says less than that success.
       if (this.hasProblemSucceeded && call.lastReply === "error") return;
       this.hasProblemSucceeded = call.lastReply === "success";
-      const deed = `gave ${describeReply(reply)} instead of ${previewValue(step.expected, 4)} for ${step.subject}, without any fault (${call.describe()})`;
-      this.problem = call.blame(step.operation.op, deed);
+      const userAction = `gave ${describeReply(reply)} instead of ${previewValue(step.expected, 4)} for ${step.subject}, without any fault (${call.describe()})`;
+      this.problem = call.blame(step.operation.op, userAction);
     }
   }
 

@@ -3,8 +3,8 @@ import { ProgramStopped } from "../../program.ts";
 import { excerpt } from "../maelstrom/protocol.ts";
 
 /** Returns the error that ends a run without a verdict, because of a mistake in the adapter's `method`. */
-export function blameAdapter(method: string, deed: string): ProgramStopped {
-  return new ProgramStopped(`cannot be tested: the adapter's '${method}' ${deed}`);
+export function blameAdapter(method: string, userAction: string): ProgramStopped {
+  return new ProgramStopped(`cannot be tested: the adapter's '${method}' ${userAction}`);
 }
 
 /** Returns the error for an adapter's `method` that has thrown. */

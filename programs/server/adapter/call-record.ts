@@ -21,7 +21,7 @@ export interface CallRecord {
   /** Returns the reply for an operation without a result. It may have happened, if anything was sent. */
   replyUnclassified(): ClientReply;
   /** Returns the error that ends a run without a verdict, because of a mistake in the code that has made this call. */
-  blame(op: string, deed: string): Error;
+  blame(op: string, userAction: string): Error;
 }
 
 export interface Exchange {

@@ -49,9 +49,9 @@ export interface CheckNode {
 /** Reports a wrong result, by a warning or by throwing. */
 type Complaint = () => void;
 
-function blame(call: CallRecord, method: string, deed: string): Complaint {
+function blame(call: CallRecord, method: string, userAction: string): Complaint {
   return () => {
-    throw call.blame(method, deed);
+    throw call.blame(method, userAction);
   };
 }
 

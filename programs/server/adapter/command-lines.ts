@@ -4,7 +4,7 @@ import type { Build } from "../../../topologies/definition/topology.ts";
 import type { CommandLine, ProgramUse } from "../../linux/languages/language.ts";
 import { ProgramStopped } from "../../program.ts";
 import { toHostFolders } from "../folder-options.ts";
-import { USUAL_CLUSTER } from "../load-program.ts";
+import { DEFAULT_CLUSTER } from "../load-program.ts";
 import { nameNodes } from "../program-design.ts";
 import { findRoot } from "../root-options.ts";
 import type { StartingNode, StartOptions } from "./adapter.ts";
@@ -28,8 +28,8 @@ export function hashStartOptions(adapter: StartOptions): Record<string, string> 
 }
 
 function listUsualStarts(adapter: StartOptions, build: Build): StartingNode[] {
-  const ids = nameNodes(adapter.nodes ?? USUAL_CLUSTER.replicas + 1);
-  const settings = resolveSettings(USUAL_CLUSTER, adapter.settings ?? {});
+  const ids = nameNodes(adapter.nodes ?? DEFAULT_CLUSTER.replicas + 1);
+  const settings = resolveSettings(DEFAULT_CLUSTER, adapter.settings ?? {});
   return ids.flatMap((id, index) =>
     [false, true].map((restarted) => ({ id, index, ids: [...ids], restarted, build, settings })),
   );

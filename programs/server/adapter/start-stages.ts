@@ -135,7 +135,7 @@ export class StartStages {
     const { shared } = this;
     const { adapterCheck, methods } = shared;
     if (adapterCheck.changes !== "not-begun") return;
-    const isDisturbed = (): boolean => shared.hasShownBug || shared.hasFaultStruck() || this.host.incarnation > 1;
+    const isDisturbed = (): boolean => shared.hasShownBug || shared.wasFaultInjected() || this.host.incarnation > 1;
     adapterCheck.changes = "begun";
     await new CheckOfChanges({
       operations: [...methods.keys()],

@@ -30,7 +30,7 @@ const ROLES = new Map<unknown, Role>([
   ["replica", "replica"],
 ]);
 
-const USUAL_ERRORS = ["mismatch", "unavailable", "timeout"];
+const DEFAULT_ERRORS = ["mismatch", "unavailable", "timeout"];
 
 const WITHOUT_ADAPTER = "listens on a port and does not answer init; a server needs an adapter (docs/servers.md)";
 const WITHOUT_CAS = ` (if it knows no cas, give wasiDesign the option operations: ["read", "write"])`;
@@ -119,7 +119,7 @@ export class MaelstromNode extends ProgramNode<MaelstromCluster> {
     const noteReply = shared.watchOperation(this.host.name, operation, this.host.recorder);
     const reply = shared.workload.decodeReply(operation.op, await this.request(body));
     noteReply(reply);
-    if (!reply.ok && !USUAL_ERRORS.includes(reply.code) && !this.process.hasMetDiskError)
+    if (!reply.ok && !DEFAULT_ERRORS.includes(reply.code) && !this.process.hasMetDiskError)
       shared.firstError ??= reply.message || reply.code;
     return reply;
   }

@@ -1,7 +1,7 @@
 /** What the ready protocols have in common. */
 import type { AdaptedOperation, AdapterResult, ServerOptions } from "../adapter/adapter.ts";
 
-/** The options of an adapter that depend only on its server's protocol: the usual port, `leads`, and those that are named. */
+/** The options of an adapter that depend only on its server's protocol: the default port, `leads`, and those that are named. */
 export type ReadyProtocol<Names extends keyof ServerOptions> = Required<Pick<ServerOptions, Names | "leads">> & {
   readonly port: number;
 };

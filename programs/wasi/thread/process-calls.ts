@@ -60,7 +60,7 @@ function createListCalls(memory: Memory, name: string, list: readonly string[]):
   };
 }
 
-/** Returns how far a clock is ahead of `guest.now`. The clocks of processor time follow the monotonic one. */
+/** Returns how far a clock is ahead of `guest.now`. The clocks of CPU time follow the monotonic one. */
 function offsetOf(guest: Guest, clock: number): bigint {
   if (clock < 0 || clock > CLOCK.LAST) throw new CallError("EINVAL");
   return clock === CLOCK.WALL ? guest.wallOffset : UPTIME;

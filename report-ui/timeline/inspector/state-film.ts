@@ -1,13 +1,13 @@
 import { Film } from "../../../explain/picture/film.ts";
-import { emptyInsides } from "../../../explain/facts/insides.ts";
+import { emptyStateSamples } from "../../../explain/facts/state-samples.ts";
 import type { PicturedRun } from "../../../explain/picture/run-index.ts";
 import type { Scene } from "../../../explain/picture/scene.ts";
 import type { SequenceSource } from "../../../explain/timeline/sequence.ts";
 
 /** Completes the trace of a program, which has no states. A recording keeps its identity, by which its index is cached. */
 export function picturedRunOf(source: SequenceSource): PicturedRun {
-  if (source.insides !== undefined && source.states !== undefined) return source as PicturedRun;
-  return { ...source, states: [], insides: emptyInsides() };
+  if (source.stateSamples !== undefined && source.states !== undefined) return source as PicturedRun;
+  return { ...source, states: [], stateSamples: emptyStateSamples() };
 }
 
 /** The state of all machines at each record. A plain film only knows the moments at which its picture changes. */
@@ -17,7 +17,7 @@ export class StateFilm extends Film {
   }
 
   hasDatabase(host: string): boolean {
-    return this.index.run.insides.stores.some((store) => store.host === host && store.versions.length > 0);
+    return this.index.run.stateSamples.stores.some((store) => store.host === host && store.versions.length > 0);
   }
 
   /** Returns the names of a node's fields that the step of a record has changed. */

@@ -76,7 +76,7 @@ export function callFault(name: FaultName): CallFault {
 }
 
 /** Returns every fault that can be injected into this call. */
-export function strikesOf({ index: call, text, failed }: RecordedCall): InjectedFault[] {
+export function injectionsOf({ index: call, text, failed }: RecordedCall): InjectedFault[] {
   const name = text.replace(/ .*/, "").replace("fdatasync", "fsync");
   return (
     [...CALL_FAULTS]

@@ -7,9 +7,9 @@ import { copyVolume } from "../../../sim/fs/copy-volume.ts";
 import { SlabPool } from "../../../sim/fs/slab.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { CrashStates, VariantCache } from "../states/crash-states.ts";
-import { callFault, strikesOf, type FaultName, type InjectedFault } from "./call-faults.ts";
+import { callFault, injectionsOf, type FaultName, type InjectedFault } from "./call-faults.ts";
 import { siteOf, type CrashFailure, type ExploredModel, type CrashSite } from "./explore.ts";
-import { judgeAfterFault, judgeStruckRun } from "./judge-fault.ts";
+import { judgeAfterFault, judgeFaultyRun } from "./judge-fault.ts";
 import type { EngineProblem } from "./problem.ts";
 import { recordWorkload, type CrashPoint, type WorkloadRecording } from "./record-workload.ts";
 import { RecoveryCheck } from "./recovery.ts";
@@ -35,7 +35,7 @@ export interface ErrorExplorationOptions {
 /** The results for one kind of fault. */
 export interface FaultCounts {
   /** The number of calls it was injected into. */
-  struck: number;
+  injected: number;
   /** Recoveries that kept everything promised. */
   kept: number;
   /**
@@ -91,8 +91,8 @@ export class ErrorExplorer {
   async explore(): Promise<ErrorReport> {
     const { report, options } = this;
     const { calls } = await this.run(undefined);
-    for (const struck of this.chosen(calls.flatMap(strikesOf))) {
-      await this.strike(struck);
+    for (const injected of this.chosen(calls.flatMap(injectionsOf))) {
+      await this.inject(injected);
       if (report.failures.length >= (options.maxFailures ?? 1)) break;
       if (options.onProgress?.(report) === true) break;
     }
@@ -102,55 +102,56 @@ export class ErrorExplorer {
   /**
    * Injects one fault and tests the recoveries after it. A fault that makes no difference to the call is not counted.
    */
-  async strike(struck: InjectedFault): Promise<ErrorReport> {
+  async inject(injected: InjectedFault): Promise<ErrorReport> {
     const { report, options } = this;
-    const { claim } = callFault(struck.fault);
-    const recording = await this.run(struck);
-    if (!recording.struck) return report;
+    const { claim } = callFault(injected.fault);
+    const recording = await this.run(injected);
+    if (!recording.injected) return report;
     report.errors++;
-    this.countsOf(struck).struck++;
+    this.countsOf(injected).injected++;
     // Look up the call's text, because a fault given on the command line has only the call's number.
-    const named = { ...struck, text: recording.calls[struck.call - 1]?.text ?? struck.text };
-    for (const problem of judgeStruckRun(claim, recording, options.mustReport !== false)) this.fail(named, [], problem);
+    const named = { ...injected, text: recording.calls[injected.call - 1]?.text ?? injected.text };
+    for (const problem of judgeFaultyRun(claim, recording, options.mustReport !== false)) this.fail(named, [], problem);
     // Each fault has its own random stream, so that it leads to the same cases when tried alone.
-    const random = this.streamOf(`${struck.call}:${struck.fault}`);
-    const points = keptPoints(struck, recording.points, random);
+    const random = this.streamOf(`${injected.call}:${injected.fault}`);
+    const points = keptPoints(injected, recording.points, random);
     for (const point of points) await this.line.run(this.incarnationsAfter(point, recording, named, random));
     return report;
   }
 
   /** Selects one of every `every` matching calls for each kind of fault. */
-  private *chosen(strikes: readonly InjectedFault[]): Generator<InjectedFault> {
+  private *chosen(injections: readonly InjectedFault[]): Generator<InjectedFault> {
     const { every } = this.options;
     const random = this.streamOf("chosen");
     const seen = new Map<FaultName, number>();
-    for (const struck of strikes) {
-      const count = seen.get(struck.fault) ?? random.below(every);
-      seen.set(struck.fault, count + 1);
-      if (count % every === 0) yield struck;
+    for (const injected of injections) {
+      const count = seen.get(injected.fault) ?? random.below(every);
+      seen.set(injected.fault, count + 1);
+      if (count % every === 0) yield injected;
     }
   }
 
-  private run(struck: InjectedFault | undefined): Promise<WorkloadRecording> {
+  private run(injected: InjectedFault | undefined): Promise<WorkloadRecording> {
     const { workload, model, parts, slabs } = this;
     const { drain, seed } = this.options;
     const common = { drain, seed, model, parts, slabs };
-    if (struck === undefined) return recordWorkload(workload, { ...common, points: false });
-    const { fault } = callFault(struck.fault);
-    const strike = { call: struck.call, fault };
-    return recordWorkload(workload, { ...common, points: showsLater(struck), strike });
+    if (injected === undefined) return recordWorkload(workload, { ...common, points: false });
+    const { fault } = callFault(injected.fault);
+    const injection = { call: injected.call, fault };
+    return recordWorkload(workload, { ...common, points: showsLater(injected), injection });
   }
 
   private *incarnationsAfter(
     point: CrashPoint,
     { ledger, calls, promisedBefore: before }: WorkloadRecording,
-    struck: InjectedFault,
+    injected: InjectedFault,
     random: RandomStream,
   ): Generator<SimulatedProcess> {
     const { call, text, promised, volume } = point;
     // An error that is reported only once, and to a reader, never reaches the writer.
-    const isHidden = struck.fault === "sync-failure:reported-once" && calls[struck.call - 1]?.syncsForReader === true;
-    const claim = isHidden ? "silent-loss" : callFault(struck.fault).claim;
+    const isHidden =
+      injected.fault === "sync-failure:reported-once" && calls[injected.call - 1]?.syncsForReader === true;
+    const claim = isHidden ? "silent-loss" : callFault(injected.fault).claim;
     const tried = (outcome: readonly number[] | undefined): SimulatedProcess => {
       const copy = copyVolume(volume, this.line.kernel);
       const powerLost = outcome !== undefined;
@@ -158,8 +159,8 @@ export class ErrorExplorer {
       return this.check.incarnation(copy, (recovered) => {
         this.report.recoveries++;
         const verdict = judgeAfterFault(claim, recovered, ledger, { promised, before, powerLost });
-        if (verdict.kind === "wrong") this.fail(struck, [siteOf({ call, text, volume, outcome })], verdict.problem);
-        else this.countsOf(struck)[verdict.kind]++;
+        if (verdict.kind === "wrong") this.fail(injected, [siteOf({ call, text, volume, outcome })], verdict.problem);
+        else this.countsOf(injected)[verdict.kind]++;
       });
     };
     yield tried(undefined);
@@ -170,7 +171,7 @@ export class ErrorExplorer {
   private countsOf({ fault }: InjectedFault): FaultCounts {
     let counts = this.report.byFault.get(fault);
     if (counts === undefined) {
-      counts = { struck: 0, kept: 0, noticed: 0, excused: 0 };
+      counts = { injected: 0, kept: 0, noticed: 0, excused: 0 };
       this.report.byFault.set(fault, counts);
     }
     return counts;
@@ -195,9 +196,9 @@ function showsLater({ fault }: InjectedFault): boolean {
 }
 
 /** Selects the crash points to try after a fault. */
-function keptPoints(struck: InjectedFault, points: readonly CrashPoint[], random: RandomStream): CrashPoint[] {
-  const later = points.filter(({ call }) => call >= struck.call);
+function keptPoints(injected: InjectedFault, points: readonly CrashPoint[], random: RandomStream): CrashPoint[] {
+  const later = points.filter(({ call }) => call >= injected.call);
   const chosen = new Set([later[0], points.at(-1)].filter((point) => point !== undefined));
-  while (showsLater(struck) && chosen.size < Math.min(MOMENTS_AFTER, later.length)) chosen.add(random.pick(later));
+  while (showsLater(injected) && chosen.size < Math.min(MOMENTS_AFTER, later.length)) chosen.add(random.pick(later));
   return [...chosen].sort((a, b) => a.call - b.call);
 }

@@ -20,7 +20,7 @@ export function reportsDamage(error: unknown): boolean {
 }
 
 /** Checks a run in which a fault was injected. @returns the problems found */
-export function judgeStruckRun(claim: Claim, recording: WorkloadRecording, mustReport: boolean): EngineProblem[] {
+export function judgeFaultyRun(claim: Claim, recording: WorkloadRecording, mustReport: boolean): EngineProblem[] {
   const { problems, errors, reported } = recording;
   const wrong = [...problems];
   switch (claim) {
@@ -52,7 +52,7 @@ export type FaultVerdict =
   | { readonly kind: "wrong"; readonly problem: EngineProblem };
 
 /** The crash point after a fault. */
-export interface AfterStrike {
+export interface AfterInjection {
   readonly promised: Promised;
   /** What the engine had promised when the fault was injected. */
   readonly before: Promised | undefined;
@@ -65,7 +65,7 @@ export function judgeAfterFault(
   claim: Claim,
   recovered: Recovered,
   ledger: Ledger,
-  { promised, before, powerLost }: AfterStrike,
+  { promised, before, powerLost }: AfterInjection,
 ): FaultVerdict {
   const min = powerLost ? promised.durable : promised.acknowledged;
   const problem = judge(recovered, ledger, promised, min);

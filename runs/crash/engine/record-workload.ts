@@ -24,7 +24,7 @@ export interface RecordOptions {
   readonly seed: number;
   readonly slabs: SlabPool;
   /** A fault to inject into one call. */
-  readonly strike?: { readonly call: number; readonly fault: DiskFault };
+  readonly injection?: { readonly call: number; readonly fault: DiskFault };
   /** Whether to keep a copy of the disk after each call. Default: true. */
   readonly points?: boolean;
 }
@@ -55,14 +55,14 @@ export interface WorkloadRecording {
   /** The names of the marks that the engine reached, each once. */
   readonly marks: ReadonlySet<string>;
   /** Whether the fault took effect. */
-  readonly struck: boolean;
+  readonly injected: boolean;
   /** What the engine had promised just before the faulty call; undefined without a fault. */
   readonly promisedBefore: Promised | undefined;
 }
 
 /** Runs a workload on an empty disk and records every disk call. */
 export async function recordWorkload(workload: CrashWorkload, options: RecordOptions): Promise<WorkloadRecording> {
-  const { drain, model, slabs, seed, parts, strike } = options;
+  const { drain, model, slabs, seed, parts, injection } = options;
   const ledger = new Ledger(workload.aged === true ? AGE.changes : 0);
   const reports = new FailureReports();
   const line = new RecoveryLine(drain, model, slabs, `${workload.name}/${seed}`, reports);
@@ -77,8 +77,8 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
   let promisedBefore: Promised | undefined;
   const armed: ActiveFault[] = [];
   const arm = (next: number): void => {
-    if (strike?.call !== next) return;
-    active = line.faults.add({ fault: strike.fault, times: 1 });
+    if (injection?.call !== next) return;
+    active = line.faults.add({ fault: injection.fault, times: 1 });
     armed.push(active);
     promisedBefore = ledger.promised;
   };
@@ -88,7 +88,7 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
       const runner = new StepRunner(host, workload, ledger, parts, {
         volume: line.volume,
         calls,
-        strike,
+        injection,
       });
       runners.push(runner);
       return runner.run();
@@ -117,12 +117,12 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
   const end = points.at(-1);
   if (end !== undefined) end.promised = ledger.promised;
   for (const runner of runners) problems.push(...runner.problems);
-  if (strike === undefined) problems.push(...wrongCallsOf(calls, workload.options));
+  if (injection === undefined) problems.push(...wrongCallsOf(calls, workload.options));
   const { name: both } = ENGINE_MARKS.flushDuringCompaction;
   const isAllowed = workload.options.concurrentBackground !== false;
   if (!isAllowed && reports.marks.has(both)) problems.push(problemOf("limit", { text: both }));
   const errors = runners.flatMap((runner) => runner.errors);
-  const struck = armed.some(({ fired }) => fired > 0);
+  const injected = armed.some(({ fired }) => fired > 0);
   return {
     points,
     calls,
@@ -131,7 +131,7 @@ export async function recordWorkload(workload: CrashWorkload, options: RecordOpt
     errors,
     reported: reports.kinds,
     marks: reports.marks,
-    struck,
+    injected,
     promisedBefore,
   };
 }

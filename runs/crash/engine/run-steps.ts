@@ -36,8 +36,8 @@ export interface WorkloadDisk {
   readonly volume: Volume;
   /** The calls that have taken effect so far. */
   readonly calls: readonly RecordedCall[];
-  /** The fault that strikes a call of this number. */
-  readonly strike: { readonly call: number; readonly fault: DiskFault } | undefined;
+  /** The fault that hits a call of this number. */
+  readonly injection: { readonly call: number; readonly fault: DiskFault } | undefined;
 }
 
 /**
@@ -146,18 +146,18 @@ export class StepRunner {
 
   /** Checks that a closed database does nothing any more and has released everything. */
   private async checkClosed(database: Database | undefined, isClean: boolean): Promise<void> {
-    const { calls, strike, volume } = this.disk;
+    const { calls, injection, volume } = this.disk;
     const before = calls.length;
     await this.host.clock.sleep(SECOND);
     const late = calls.slice(before).find(({ changes }) => changes);
     if (late !== undefined) this.complain(problemOf("late-call", { text: late.text }));
     // A call that failed may have opened a file nevertheless, and a lost device releases nothing.
-    const isUnclear = /^(open|flock|unlock) /.test(this.struckCall) || strike?.fault.kind === "device-lost";
+    const isUnclear = /^(open|flock|unlock) /.test(this.targetCall) || injection?.fault.kind === "device-lost";
     if (!isUnclear) this.complain(openFileOf(volume));
     if (database === undefined) return;
     this.complain(await acceptedByClosed(database));
     // Check for leftover files only if the fault was retryable. After other faults, the next open does the cleanup.
-    const fault = strike?.fault;
+    const fault = injection?.fault;
     const isRetryable =
       fault === undefined || fault.kind === "short" || (fault.kind === "error" && fault.code === "ENOSPC");
     if (!isRetryable || !isClean) return;
@@ -167,10 +167,10 @@ export class StepRunner {
     this.complain(leftoverOf(database, DIRECTORY, volume, readers));
   }
 
-  /** The call that was struck by a fault. */
-  private get struckCall(): string {
-    const { calls, strike } = this.disk;
-    return calls[(strike?.call ?? 0) - 1]?.text ?? "";
+  /** The call that was hit by a fault. */
+  private get targetCall(): string {
+    const { calls, injection } = this.disk;
+    return calls[(injection?.call ?? 0) - 1]?.text ?? "";
   }
 
   private complain(problem: EngineProblem | undefined): void {
@@ -308,7 +308,7 @@ export class StepRunner {
 
   /** Returns the number of writes that a second instance must see: 0 if a fault may have damaged the files. */
   private min(writes: number): number {
-    return this.disk.strike === undefined ? writes : 0;
+    return this.disk.injection === undefined ? writes : 0;
   }
 
   /**
@@ -361,7 +361,7 @@ export class StepRunner {
       this.database = await this.open();
     } catch (error) {
       // If the call that takes or releases the lock has failed, the engine cannot know whether it holds the lock.
-      const isLeft = error instanceof DatabaseLockedError && !/^(flock|unlock) /.test(this.struckCall);
+      const isLeft = error instanceof DatabaseLockedError && !/^(flock|unlock) /.test(this.targetCall);
       if (isLeft) this.complain(problemOf("still-locked"));
     }
   }
@@ -378,7 +378,7 @@ export class StepRunner {
     } catch (error) {
       this.note(error);
       // A single failed call damages no data, so reads after it must succeed.
-      if (this.disk.strike?.fault.kind === "error")
+      if (this.disk.injection?.fault.kind === "error")
         this.complain(problemOf("unreadable", { error: describeError(error) }));
     }
     if (database.failed) this.complain(await acceptedByFailed(database));

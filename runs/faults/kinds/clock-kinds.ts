@@ -9,17 +9,17 @@ const clockStep = setting(whole, [-3_600_000_000, -5_000_000, -20_000, 20_000, 5
 /** The kinds of faults that make the clocks of a running machine wrong. */
 export const CLOCK_KINDS = {
   "clock-skew": fault({
-    strikes: "clock",
+    injections: "clock",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => false,
     shutsDown: false,
     freezes: false,
     settings: { microseconds: clockStep },
-    strike: (machine, { microseconds }) => stepClock(machine, microseconds, "until-the-end"),
+    inject: (machine, { microseconds }) => stepClock(machine, microseconds, "until-the-end"),
   }),
   "clock-drift": fault({
-    strikes: "clock",
+    injections: "clock",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => false,
@@ -28,16 +28,16 @@ export const CLOCK_KINDS = {
     settings: {
       ppm: setting(v.pipe(whole, v.minValue(-500_000), v.maxValue(500_000)), [-100_000, -500, 500, 100_000], 100_000),
     },
-    strike: (machine, { ppm }, { conditions }) => drift(machine, ppm, conditions),
+    inject: (machine, { ppm }, { conditions }) => drift(machine, ppm, conditions),
   }),
   "clock-step": fault({
-    strikes: "clock",
+    injections: "clock",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => false,
     shutsDown: false,
     freezes: false,
     settings: { microseconds: clockStep },
-    strike: (machine, { microseconds }) => stepClock(machine, microseconds, "for-good"),
+    inject: (machine, { microseconds }) => stepClock(machine, microseconds, "for-good"),
   }),
 } satisfies SomeFaults;

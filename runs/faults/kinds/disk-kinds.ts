@@ -8,29 +8,29 @@ import { fault, setting, type FaultDefinition, type SomeFaults } from "../fault-
 const SLOWEST = 1_000_000;
 const SYNC_FAILURES = ["stays-dirty", "marked-clean", "reported-once"] as const;
 
-/** Of a million calls of the disk that the fault can strike, how many it does strike. */
+/** Of a million calls of the disk that the fault can hit, how many it does hit. */
 const someCalls = setting(perMillion, [20_000, 200_000, 1_000_000], 1_000_000);
-/** The most calls that the fault strikes on each disk. Default: no limit. */
+/** The most calls that the fault hits on each disk. Default: no limit. */
 const mostCalls = setting(v.optional(v.pipe(natural, v.minValue(1))), []);
 
 /** Defines a fault that lets some calls succeed although their data does not reach its place on the disk. */
 function silentFault(injected: DiskFault): FaultDefinition<"disk", { perMillion: typeof someCalls }> {
   return fault({
-    strikes: "disk",
+    injections: "disk",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => false,
     damage: "possible",
     failsCalls: false,
     settings: { perMillion: someCalls },
-    strike: (disk, { perMillion }) => failCalls(disk, injected, perMillion),
+    inject: (disk, { perMillion }) => failCalls(disk, injected, perMillion),
   });
 }
 
-/** The kinds of faults that strike a disk in use, or the server of a shared disk. */
+/** The kinds of faults that hit a disk in use, or the server of a shared disk. */
 export const DISK_KINDS = {
   "disk-error": fault({
-    strikes: "disk",
+    injections: "disk",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => true,
@@ -43,14 +43,14 @@ export const DISK_KINDS = {
       calls: setting(v.optional(v.picklist(["all", "reads"])), ["all", "reads"]),
       times: mostCalls,
     },
-    strike: (disk, { code, when, perMillion, calls, times }) =>
+    inject: (disk, { code, when, perMillion, calls, times }) =>
       failCalls(disk, { kind: "error", code, when, followsLinux: true }, perMillion, {
         calls: calls === "reads" ? ["pread"] : undefined,
         times,
       }),
   }),
   "sync-failure": fault({
-    strikes: "disk",
+    injections: "disk",
     delay: undefined,
     losesRecentChanges: false,
     damage: "possible",
@@ -64,7 +64,7 @@ export const DISK_KINDS = {
     },
     // In the other modes, reads go on returning pages that the disk will never get.
     isCleanFailure: ({ mode }) => mode === "stays-dirty",
-    strike(disk, { mode, perMillion, times, keepsPages }, { testsOnlyData }) {
+    inject(disk, { mode, perMillion, times, keepsPages }, { testsOnlyData }) {
       const effects = {
         evictsAtExit: keepsPages === undefined ? testsOnlyData : !keepsPages,
         sparesDirectories: testsOnlyData,
@@ -73,7 +73,7 @@ export const DISK_KINDS = {
     },
   }),
   "short-transfer": fault({
-    strikes: "disk",
+    injections: "disk",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => true,
@@ -82,24 +82,24 @@ export const DISK_KINDS = {
     // Without `followsLinux`, the fault does what only POSIX allows; see `ShortTransferFault`. A drawn fault has the
     // field without a value, which leaves it to the design; see plans/linux-transfers.ts. No plan keeps such a field.
     settings: { perMillion: someCalls, followsLinux: setting(v.optional(v.boolean()), [undefined]) },
-    strike: (disk, { perMillion, followsLinux = false }) =>
+    inject: (disk, { perMillion, followsLinux = false }) =>
       failCalls(disk, { kind: "short", followsLinux }, perMillion),
   }),
   "lying-sync": silentFault({ kind: "lying-sync" }),
   "lost-write": silentFault({ kind: "lost-write" }),
   "misdirected-write": silentFault({ kind: "misdirected-write" }),
   "device-lost": fault({
-    strikes: "disk",
+    injections: "disk",
     delay: undefined,
     losesRecentChanges: true,
     isCleanFailure: () => true,
     damage: undefined,
     failsCalls: true,
     settings: { perMillion: someCalls },
-    strike: (disk, { perMillion }) => failCalls(disk, { kind: "device-lost" }, perMillion),
+    inject: (disk, { perMillion }) => failCalls(disk, { kind: "device-lost" }, perMillion),
   }),
   "disk-full": fault({
-    strikes: "disk",
+    injections: "disk",
     disablesNode: true,
     delay: undefined,
     losesRecentChanges: false,
@@ -107,33 +107,33 @@ export const DISK_KINDS = {
     damage: undefined,
     failsCalls: true,
     settings: { untilRefused: setting(v.optional(v.boolean()), []) },
-    strike: (disk, { untilRefused = false }, { conditions }) => ({
+    inject: (disk, { untilRefused = false }, { conditions }) => ({
       ...fill(disk, conditions),
       lastsUntilFired: untilRefused,
     }),
   }),
   "disk-slow": fault({
-    strikes: "disk",
+    injections: "disk",
     delay: "slows",
     losesRecentChanges: false,
     isCleanFailure: () => false,
     damage: undefined,
     failsCalls: false,
     settings: { factor: setting(v.pipe(natural, v.minValue(1), v.maxValue(SLOWEST)), [3, 10, 100], 3) },
-    strike: (disk, { factor }, { conditions }) => slow(disk, factor, conditions),
+    inject: (disk, { factor }, { conditions }) => slow(disk, factor, conditions),
   }),
   "disk-stall": fault({
-    strikes: "disk",
+    injections: "disk",
     disablesNode: true,
     delay: "stalls",
     losesRecentChanges: false,
     isCleanFailure: () => false,
     damage: undefined,
     failsCalls: false,
-    strike: (disk, _values, { conditions }) => stall(disk, conditions),
+    inject: (disk, _values, { conditions }) => stall(disk, conditions),
   }),
   "bit-rot": fault({
-    strikes: "disk",
+    injections: "disk",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => false,
@@ -141,26 +141,26 @@ export const DISK_KINDS = {
     failsCalls: false,
     // Draws a single bit twice as often as eight.
     settings: { bits: setting(v.pipe(natural, v.maxValue(10_000)), [1, 1, 8], 1) },
-    strike: (disk, { bits }) => rot(disk, bits),
+    inject: (disk, { bits }) => rot(disk, bits),
   }),
 
   "disk-server-crash": fault({
-    strikes: "disk-server",
+    injections: "disk-server",
     crash: true,
     delay: undefined,
     losesRecentChanges: true,
     isCleanFailure: () => false,
     damage: undefined,
     failsCalls: false,
-    strike: crashServer,
+    inject: crashServer,
   }),
   "lost-locks": fault({
-    strikes: "disk-server",
+    injections: "disk-server",
     delay: undefined,
     losesRecentChanges: false,
     isCleanFailure: () => false,
     damage: undefined,
     failsCalls: false,
-    strike: loseLocks,
+    inject: loseLocks,
   }),
 } satisfies SomeFaults;

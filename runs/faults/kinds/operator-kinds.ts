@@ -6,7 +6,7 @@ import { changeBuild, stop } from "../machine-faults.ts";
 
 function restartWith(build: Build): FaultDefinition<"process"> {
   return fault({
-    strikes: "process",
+    injections: "process",
     crash: true,
     causesOutage: true,
     disablesNode: true,
@@ -16,24 +16,24 @@ function restartWith(build: Build): FaultDefinition<"process"> {
     isCleanFailure: () => false,
     shutsDown: true,
     freezes: false,
-    strike: (machine, _values, context) => changeBuild(machine, build, context),
+    inject: (machine, _values, context) => changeBuild(machine, build, context),
   });
 }
 
 /** The kinds of faults that an operator causes on purpose. */
 export const OPERATOR_KINDS = {
   operator: fault({
-    strikes: "node",
+    injections: "node",
     delay: undefined,
     losesRecentChanges: true,
     isCleanFailure: () => false,
     settings: { action: setting(name, []), local: setting(v.optional(v.boolean()), []) },
-    strikeTogether: (nodes, { action, local = false }, { operate }) => [operate(action, nodes, local)],
+    injectTogether: (nodes, { action, local = false }, { operate }) => [operate(action, nodes, local)],
   }),
   upgrade: restartWith("new"),
   rollback: restartWith("old"),
   "graceful-stop": fault({
-    strikes: "process",
+    injections: "process",
     crash: true,
     causesOutage: true,
     delay: undefined,
@@ -41,6 +41,6 @@ export const OPERATOR_KINDS = {
     isCleanFailure: () => false,
     shutsDown: true,
     freezes: false,
-    strike: (machine, _values, context) => stop(machine, context),
+    inject: (machine, _values, context) => stop(machine, context),
   }),
 } satisfies SomeFaults;

@@ -5,14 +5,14 @@ import { name, natural } from "../../plans/basic-schemas.ts";
 import { crashServer, restoreServer, stall, wipeServer } from "../disk-effects.ts";
 import { fault, setting, type SomeFaults } from "../fault-definition.ts";
 import { bringDown, killClientProgram, pause, restore, suspend } from "../machine-faults.ts";
-import { strikeProgram } from "../program-faults.ts";
+import { injectIntoProgram } from "../program-faults.ts";
 
 const WALL_CLOCKS = ["jumps", "stops"] as const;
 
 /** The kinds of faults that end or halt a process without warning. */
 export const PROCESS_KINDS = {
   kill: fault({
-    strikes: "process",
+    injections: "process",
     crash: true,
     causesOutage: true,
     disablesNode: true,
@@ -22,12 +22,12 @@ export const PROCESS_KINDS = {
     isCleanFailure: () => false,
     shutsDown: false,
     freezes: false,
-    strike: (machine) => bringDown(machine, "kill"),
-    strikeClientProgram: killClientProgram,
-    strikeDiskServer: crashServer,
+    inject: (machine) => bringDown(machine, "kill"),
+    injectIntoClientProgram: killClientProgram,
+    injectIntoDiskServer: crashServer,
   }),
   "power-loss": fault({
-    strikes: "process",
+    injections: "process",
     crash: true,
     causesOutage: true,
     disablesNode: true,
@@ -42,11 +42,11 @@ export const PROCESS_KINDS = {
       keeps: setting(v.optional(v.picklist(KEPT_PARTS)), []),
       keepsNothing: setting(v.optional(v.boolean()), []),
     },
-    strike: (machine, loss) => bringDown(machine, "power-loss", loss),
-    strikeDiskServer: crashServer,
+    inject: (machine, loss) => bringDown(machine, "power-loss", loss),
+    injectIntoDiskServer: crashServer,
   }),
   wipe: fault({
-    strikes: "own-disk",
+    injections: "own-disk",
     crash: true,
     causesOutage: true,
     takesDiskData: true,
@@ -55,11 +55,11 @@ export const PROCESS_KINDS = {
     isCleanFailure: () => false,
     damage: "erased",
     failsCalls: false,
-    strike: (machine) => bringDown(machine, "wipe"),
-    strikeDiskServer: wipeServer,
+    inject: (machine) => bringDown(machine, "wipe"),
+    injectIntoDiskServer: wipeServer,
   }),
   restore: fault({
-    strikes: "own-disk",
+    injections: "own-disk",
     crash: true,
     causesOutage: true,
     takesDiskData: true,
@@ -70,11 +70,11 @@ export const PROCESS_KINDS = {
     failsCalls: false,
     settings: { age: setting(natural, [10 * MILLISECOND, 100 * MILLISECOND, SECOND], SECOND) },
     snapshotAge: ({ age }) => age,
-    strike: (machine, _values, { restoreDisk }) => restore(machine, restoreDisk),
-    strikeDiskServer: (disk, { restoreDisk }) => restoreServer(disk, restoreDisk),
+    inject: (machine, _values, { restoreDisk }) => restore(machine, restoreDisk),
+    injectIntoDiskServer: (disk, { restoreDisk }) => restoreServer(disk, restoreDisk),
   }),
   pause: fault({
-    strikes: "process",
+    injections: "process",
     causesOutage: true,
     disablesNode: true,
     isTracedByMachine: true,
@@ -83,11 +83,11 @@ export const PROCESS_KINDS = {
     isCleanFailure: () => false,
     shutsDown: false,
     freezes: true,
-    strike: pause,
-    strikeDiskServer: (disk, { conditions }) => stall({ host: disk.server.host, disk }, conditions),
+    inject: pause,
+    injectIntoDiskServer: (disk, { conditions }) => stall({ host: disk.server.host, disk }, conditions),
   }),
   suspend: fault({
-    strikes: "clock",
+    injections: "clock",
     causesOutage: true,
     disablesNode: true,
     delay: undefined,
@@ -96,25 +96,25 @@ export const PROCESS_KINDS = {
     shutsDown: false,
     freezes: true,
     settings: { wallClock: { ...setting(v.optional(v.picklist(WALL_CLOCKS)), WALL_CLOCKS), isLeftToSeed: true } },
-    strike: (machine, { wallClock }, { simulation }) => suspend(machine, simulation.network, wallClock),
+    inject: (machine, { wallClock }, { simulation }) => suspend(machine, simulation.network, wallClock),
   }),
   "kill-process": fault({
-    strikes: "program",
+    injections: "program",
     causesOutage: true,
     delay: undefined,
     // Judges take it for a kill of the node.
     losesRecentChanges: false,
     isCleanFailure: () => false,
     settings: { program: setting(name, []) },
-    strike: (node, { program }, { simulation }) => strikeProgram(node, program, "kill", simulation),
+    inject: (node, { program }, { simulation }) => injectIntoProgram(node, program, "kill", simulation),
   }),
   "pause-process": fault({
-    strikes: "program",
+    injections: "program",
     causesOutage: true,
     delay: "stalls",
     losesRecentChanges: false,
     isCleanFailure: () => false,
     settings: { program: setting(name, []) },
-    strike: (node, { program }, { simulation }) => strikeProgram(node, program, "pause", simulation),
+    inject: (node, { program }, { simulation }) => injectIntoProgram(node, program, "pause", simulation),
   }),
 } satisfies SomeFaults;

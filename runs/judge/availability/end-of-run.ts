@@ -160,9 +160,9 @@ function findStuck({ stuck }: Evidence): Stall | undefined {
  * In many designs, only the primary serves reads. Their nodes cannot be compared, which the result then says. A node
  * that has served a read before the first fault, while another node took the changes, has no such excuse.
  */
-function redirectsByDesign({ node, code }: SilentNode, { operations, calmUntil }: Evidence): boolean {
+function redirectsByDesign({ node, code }: SilentNode, { operations, faultFreeUntil }: Evidence): boolean {
   if (code !== NOT_PRIMARY) return false;
-  const calm = operations.filter(({ outcome, completed }) => outcome === "ok" && completed < calmUntil);
-  const writers = new Set(calm.flatMap((each) => (each.readOnly ? [] : (each.node ?? []))));
-  return writers.size === 0 || writers.has(node) || !calm.some((each) => each.readOnly && each.node === node);
+  const faultFree = operations.filter(({ outcome, completed }) => outcome === "ok" && completed < faultFreeUntil);
+  const writers = new Set(faultFree.flatMap((each) => (each.readOnly ? [] : (each.node ?? []))));
+  return writers.size === 0 || writers.has(node) || !faultFree.some((each) => each.readOnly && each.node === node);
 }

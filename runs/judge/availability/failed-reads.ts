@@ -49,7 +49,7 @@ export function findFailedReads(evidence: Evidence): RecordedOperation[] {
 
 /** @param reads in order of invocation */
 function keepUnexplained(reads: readonly RecordedOperation[], evidence: Evidence): RecordedOperation[] {
-  const { topology, operations, strikes = [], isSlowed = false, time } = evidence;
+  const { topology, operations, injections = [], isSlowed = false, time } = evidence;
   const disturbances = listDisturbances(evidence);
   const successes = operations.filter(({ outcome }) => outcome === "ok").sort((a, b) => b.completed - a.completed);
   // A design that never answers with null may report a missing key as an error.
@@ -73,7 +73,7 @@ function keepUnexplained(reads: readonly RecordedOperation[], evidence: Evidence
     // A definite failure is not taken for a timeout if an undisturbed read took longer and still succeeded.
     const mayBeTimeout = hasWaited && (outcome !== "fail" || ended - invoked >= longestRead);
     // A measuring load may ask more than any cluster can do.
-    if (mayBeTimeout && (isSlowed || request !== undefined || overlaps(strikes, invoked, ended))) return false;
+    if (mayBeTimeout && (isSlowed || request !== undefined || overlaps(injections, invoked, ended))) return false;
     // A node that is starting refuses at once, so one that has worked on a read for long is past its start.
     const hasStarted = hasWaited && !mayBeTimeout && !mayElect(topology) && services.has(nameService(read));
     const upSince = lastServed.get(nameService(read)) ?? (hasStarted ? 0 : undefined);
@@ -93,17 +93,17 @@ function nameService({ node, readOnly, role }: RecordedOperation): string {
 }
 
 /** Lists the periods after which any node may have to recover, or may have another role. */
-function listDisturbances({ topology, strikes = [], crashes, observed, damageFrom }: Evidence): Period[] {
-  const aftermath = mayElect(topology) ? ELECTION : 0;
-  const faults = strikes.filter(({ kind, from, to }) => {
+function listDisturbances({ topology, injections = [], crashes, observed, damageFrom }: Evidence): Period[] {
+  const impact = mayElect(topology) ? ELECTION : 0;
+  const faults = injections.filter(({ kind, from, to }) => {
     const { delay } = definitionOf(kind);
     return delay === undefined || (delay === "stalls" && to - from >= SHORTEST_TIMEOUT);
   });
   const failovers = observed.filter(({ data }) => data.kind === "epoch-began").slice(1);
   return [
-    ...faults.map(({ from, to }) => ({ from, to: to + aftermath })),
+    ...faults.map(({ from, to }) => ({ from, to: to + impact })),
     ...crashes.map(({ time }) => ({ from: time, to: Infinity })),
-    ...failovers.map(({ time }) => ({ from: time - aftermath, to: time + aftermath })),
+    ...failovers.map(({ time }) => ({ from: time - impact, to: time + impact })),
     { from: damageFrom, to: Infinity },
   ];
 }

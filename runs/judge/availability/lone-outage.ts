@@ -16,7 +16,7 @@ const FOUNDING: Duration = SECOND;
 /** A time in which one node was out, and before which nothing had happened to the cluster. */
 export interface LoneOutage {
   readonly host: string;
-  /** True times. It ends with its fault, or when the next one strikes. */
+  /** True times. It ends with its fault, or when the next one hits. */
   readonly from: number;
   readonly to: number;
   /** See `Topology.takeover`. */
@@ -30,7 +30,7 @@ export function loneOutage(topology: Topology, plan: Plan, faults: readonly Faul
   const nodes = topology.place(plan.cluster).nodes.map(({ name }) => name);
   if ((topology.copies?.(plan.cluster) ?? nodes.length) < 3) return undefined;
   const [first, next] = faults
-    .flatMap(({ planned, strike }) => (strike === undefined ? [] : [{ ...strike, kind: planned.fault.kind }]))
+    .flatMap(({ planned, injection }) => (injection === undefined ? [] : [{ ...injection, kind: planned.fault.kind }]))
     .sort((a, b) => a.from - b.from);
   if (first === undefined || definitionOf(first.kind).disablesNode !== true || first.from < FOUNDING) return undefined;
   const [host = "", other] = first.hosts;

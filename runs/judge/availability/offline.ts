@@ -12,9 +12,9 @@ const MIN_OUTAGE: Duration = 5 * SECOND;
  * Finds the keys that nobody could write for as long as one machine was out, although clients kept trying. Keys are
  * judged one by one, because the other shards of a cluster may go on.
  */
-export function findOfflineKeys({ strikes = [], operations, time }: Evidence): Finding[] {
+export function findOfflineKeys({ injections = [], operations, time }: Evidence): Finding[] {
   const found = new Map<string, Finding>();
-  for (const { kind, hosts, from, to } of strikes) {
+  for (const { kind, hosts, from, to } of injections) {
     // Short transfers take no machine out, so the writes that fail meanwhile have other causes, such as brief crashes.
     if (kind === "short-transfer") continue;
     const [other] = hosts;
@@ -33,7 +33,7 @@ export function findOfflineKeys({ strikes = [], operations, time }: Evidence): F
       if (late.length < 2 || until - from < MIN_OUTAGE) continue;
       // No design is expected to go on without several machines. The fault may outlast the clients, so what counts is
       // the time in which their attempts failed.
-      const concurrent = strikes.filter((each) => each.from < until && each.to > until - MIN_OUTAGE);
+      const concurrent = injections.filter((each) => each.from < until && each.to > until - MIN_OUTAGE);
       if (concurrent.some((each) => each.hosts.some((host) => host !== other))) continue;
       const params = { other, count: attempts.length, age: until - from };
       const finding = findingOf("no-recovery", last, operations, params);

@@ -8,7 +8,7 @@ import type { Finding } from "../../scenario.ts";
 import type { Evidence } from "../evidence.ts";
 import { findingAt } from "../findings.ts";
 
-/** The events by which the person on call reports each step. */
+/** The events by which the operator on call reports each step. */
 const STEPS = ["operator-begins", "operator-step"] as const;
 /** These, and the events by which other operators report their results. */
 export const OPERATORS_EVENTS: readonly TraceKind[] = ["operator-done", "operator-refused", ...STEPS];
@@ -25,7 +25,7 @@ export interface UndisturbedStep {
   readonly from: number;
   readonly until: number;
   readonly subject: string;
-  /** When the next fault struck or the next step began; Infinity if none did. */
+  /** When the next fault was injected or the next step began; Infinity if none did. */
   readonly next: number;
 }
 
@@ -34,14 +34,14 @@ export interface UndisturbedStep {
  * {@link REST} after the previous one.
  */
 export function undisturbedSteps(faults: readonly FaultReport[]): UndisturbedStep[] {
-  const struck = faults
-    .flatMap(({ planned: { fault }, strike }) => (strike === undefined ? [] : [{ fault, ...strike }]))
+  const injected = faults
+    .flatMap(({ planned: { fault }, injection }) => (injection === undefined ? [] : [{ fault, ...injection }]))
     .sort((a, b) => a.from - b.from);
   const steps: UndisturbedStep[] = [];
   let quietSince = -Infinity;
-  for (const [at, { fault, hosts, from, to }] of struck.entries()) {
+  for (const [at, { fault, hosts, from, to }] of injected.entries()) {
     if (fault.kind !== "operator") break;
-    const next = struck[at + 1]?.from ?? Infinity;
+    const next = injected[at + 1]?.from ?? Infinity;
     const [subject, ...others] = hosts;
     const isAlone = from - quietSince >= REST && next >= to && others.length === 0;
     if (isAlone && subject !== undefined) steps.push({ action: fault.action, from, until: to, subject, next });
@@ -52,7 +52,7 @@ export function undisturbedSteps(faults: readonly FaultReport[]): UndisturbedSte
 
 /**
  * Finds steps that a sound cluster refused, or did not carry out in time, for a reason that the action does not
- * foresee. If the person on call acts too, their steps may exclude each other.
+ * foresee. If the operator on call acts too, their steps may exclude each other.
  */
 export function refusedSteps({ topology, observed, steps = [] }: Evidence): Finding[] {
   const onCall = observed.find(({ host, data }) => host === OPERATOR && isEvent(data, ...STEPS))?.time ?? Infinity;

@@ -35,16 +35,16 @@ function isLeftBehind({ node, error, completed }: RecordedOperation, observed: E
 
 /**
  * Finds the first operation that did not succeed in time although nothing had happened to the cluster yet. Operations
- * that were still open when the first fault struck do not count. Neither do those of a measuring load: it may ask more
+ * that were still open when the first fault was injected do not count. Neither do those of a measuring load: it may ask more
  * than any cluster can do, and its clients give up sooner than the promise allows. Machines that are late at every step
  * must still serve, but their speed says nothing about the design, and neither does the lag of such a replica.
  */
-export function unservedWhenCalm(within: Duration, evidence: Evidence): Finding[] {
-  const { operations, observed, calmUntil, time, patience = [], isSlowed = false } = evidence;
+export function unservedWhenFaultFree(within: Duration, evidence: Evidence): Finding[] {
+  const { operations, observed, faultFreeUntil, time, patience = [], isSlowed = false } = evidence;
   const unserved = operations.find((operation) => {
     const { by, process, request, invoked, outcome, error } = operation;
     const waited = waitOf(operation, time);
-    if (by !== "client" || request !== undefined || invoked + Math.min(waited, within) >= calmUntil) return false;
+    if (by !== "client" || request !== undefined || invoked + Math.min(waited, within) >= faultFreeUntil) return false;
     if (error === CLIENT_EXITED) return false;
     if (isSlowed && (outcome === "ok" || LAGGING.has(error))) return false;
     if (waited > within) return true;

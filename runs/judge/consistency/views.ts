@@ -70,14 +70,14 @@ export function keptPromises(
   operations: readonly RecordedOperation[],
   began: ReadonlyMap<number, EpochOrigin>,
   { except, sync }: Pick<Extract<ModePromise, { property: "durable" }>, "except" | "sync">,
-  strikes: Evidence["strikes"] = [],
+  injections: Evidence["injections"] = [],
 ): RecordedOperation[] {
   const lastAnswer = operations.findLast(({ position }) => position !== undefined)?.position;
   // If the only node that knew an epoch loses its disk, the primary of an earlier epoch goes on, and no later one begins.
   const isInErasedEpoch = ({ position, node = "", invoked }: RecordedOperation): boolean =>
     position !== undefined &&
     epochOf(position) > epochOf(lastAnswer ?? position) &&
-    strikes.some(({ kind, hosts, from }) => kind === "wipe" && hosts.includes(node) && from > invoked);
+    injections.some(({ kind, hosts, from }) => kind === "wipe" && hosts.includes(node) && from > invoked);
   return operations.map((operation) => {
     if (operation.outcome !== "ok" || operation.readOnly) return operation;
     if (sync !== undefined && asksForLess(operation, sync)) return uncertain(operation);

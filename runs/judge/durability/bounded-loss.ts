@@ -26,13 +26,13 @@ function listLosingKinds({ faults }: LossBound): readonly FaultKind[] {
   return faults ?? listKinds(({ losesRecentChanges }) => losesRecentChanges);
 }
 
-function rollbacksOf(promise: LossBound, { strikes = [] }: Evidence): Rollback[] {
+function rollbacksOf(promise: LossBound, { injections = [] }: Evidence): Rollback[] {
   const { bound, unless } = promise;
   const faults = listLosingKinds(promise);
-  return strikes
+  return injections
     .filter(({ kind }) => faults.includes(kind))
     .map(({ kind, from, to, stoppedAt = from }) => {
-      const delay = unless === undefined ? 0 : from - delayedSince(from, bound, strikes);
+      const delay = unless === undefined ? 0 : from - delayedSince(from, bound, injections);
       // A crash can lose data only until the process has ended, however long the machine then stays down.
       return { kind, from, to: definitionOf(kind).crash === true ? stoppedAt : to, bound: bound + delay };
     })
@@ -40,9 +40,9 @@ function rollbacksOf(promise: LossBound, { strikes = [] }: Evidence): Rollback[]
 }
 
 /** Returns the end of the last stretch up to `time` that was free of faults for as long as `bound`. */
-function delayedSince(time: number, bound: Duration, strikes: readonly { from: number; to: number }[]): number {
-  const earlier = strikes.find(({ from, to }) => from < time && to > time - bound);
-  return earlier === undefined ? time : delayedSince(earlier.from, bound, strikes);
+function delayedSince(time: number, bound: Duration, injections: readonly { from: number; to: number }[]): number {
+  const earlier = injections.find(({ from, to }) => from < time && to > time - bound);
+  return earlier === undefined ? time : delayedSince(earlier.from, bound, injections);
 }
 
 /** Returns the faults of a run after which its design may lack changes, in order of time. */
@@ -63,7 +63,7 @@ function mayBeLost(change: RecordedOperation, rollbacks: readonly Rollback[]): b
   return rollbacks.some(({ from, to, bound }) => change.invoked <= to && change.completed >= from - bound);
 }
 
-/** Finds changes that are missing at the end, although no fault that may cost data struck soon after them. */
+/** Finds changes that are missing at the end, although no fault that may cost data hit soon after them. */
 export function lossesBeyondBound(promise: LossBound, evidence: Evidence): Finding[] {
   const { operations } = evidence;
   const rollbacks = rollbacksOf(promise, evidence);
@@ -82,7 +82,7 @@ export function lossesBeyondBound(promise: LossBound, evidence: Evidence): Findi
 }
 
 /**
- * Whether a loss beyond the bound could have been noticed: a fault that may lose data struck after a change that had to
+ * Whether a loss beyond the bound could have been noticed: a fault that may lose data hit after a change that had to
  * survive it. A write to a register does not count if it was overwritten after the last such fault.
  */
 export function testsLossBound(promise: LossBound, evidence: Evidence): boolean {

@@ -92,9 +92,9 @@ export function listMissedChanges(key: string, register: readonly Operation[]): 
 
 /** Whether a promise would be broken if one of these changes was lost. */
 function coversAny(promise: ModePromise, missed: readonly MissedChange[], evidence: Evidence): boolean {
-  const { operations, observed, strikes } = evidence;
+  const { operations, observed, injections } = evidence;
   if (promise.property === "no-dirty-reads") return missed.some(({ wasRead }) => wasRead);
   const covered =
-    promise.property === "durable" ? keptPromises(operations, epochsBegun(observed), promise, strikes) : operations;
+    promise.property === "durable" ? keptPromises(operations, epochsBegun(observed), promise, injections) : operations;
   return missed.some(({ change }) => covered[change.index]?.outcome === "ok");
 }

@@ -38,7 +38,7 @@ export const REASON_OF_GAP: Readonly<Record<Gap["kind"], UntestedReason>> = {
 };
 
 /**
- * Whether a crash that takes data from a disk was due, but no crash of its kind struck. That happens if an earlier fault
+ * Whether a crash that takes data from a disk was due, but no crash of its kind hit. That happens if an earlier fault
  * has taken the machine down, or if no node has the role.
  */
 export function missesCrash(faults: readonly FaultReport[]): boolean {

@@ -1,5 +1,5 @@
 /**
- * Gives an anomaly of transactions its usual name. Each of Adya's classes has several of these, so a usual name is chosen
+ * Gives an anomaly of transactions its common name. Each of Adya's classes has several of these, so a default name is chosen
  * only if the steps have the pattern that defines it. Any other cycle has the name of its class.
  *
  * Berenson et al., "A Critique of ANSI SQL Isolation Levels", 1995; Adya, "Weak Consistency", 1999.

@@ -5,10 +5,10 @@ import { chooseSmallestSettings } from "../../../runs/plans/drawn-settings.ts";
 import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import { SECOND, type Duration, type Fault, type FaultSubject } from "../../kit.ts";
 import { KILL, POWER_LOSS, PRIMARY, RESET } from "../../schedules/schedule.ts";
-import { toleratesOnAll } from "../course.ts";
+import { toleratesOnAll } from "../item-plan.ts";
 import type { Timing } from "../../definition/plan-builder.ts";
 import type { Item, Subject } from "../item.ts";
-import { LONG_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
+import { LONG_OUTAGE, type ClusterPlan } from "./cluster-plan.ts";
 import { chooseAbsence, KILLED, measureRestart, RESTARTED, slowSyncs, type Failure } from "./failures.ts";
 import { findTakeover, listMembers, pickInTurn, type Member } from "./members.ts";
 import { relyOn } from "./reliance.ts";
@@ -28,7 +28,7 @@ interface StoringPoint {
   readonly after?: CallStep;
 }
 
-/** A fault that strikes while a replica stores what it has missed. */
+/** A fault that hits while a replica stores what it has missed. */
 interface Interruption extends StoringPoint {
   readonly victim: "replica" | "source" | "others";
   readonly fault: Fault;
@@ -39,7 +39,7 @@ interface Interruption extends StoringPoint {
 const WITHIN_LOG: Lag = { writes: 0 };
 /** With its smallest limits, a server keeps no more than a few entries for a replica. */
 const WRITES_PAST_SMALL_LIMITS = 40;
-/** This passes the limits of most servers that have compacted in the survey, or would have soon after it. */
+/** This passes the limits of most servers that have compacted in the profile, or would have soon after it. */
 const WRITES_PAST_LIMITS = 140;
 /** Servers in production keep a thousand entries or several thousand. */
 const WRITES_PAST_LARGE_LIMITS = [1_100, 5_500];
@@ -48,7 +48,7 @@ const LONG_ABSENCES = [12 * SECOND, 65 * SECOND];
 const RENAME: CallStep = { call: "rename", edge: "ends" };
 const SYNC: CallStep = { call: "fsync", edge: "ends" };
 /**
- * A replica mostly renames a snapshot when it is complete, and then records that in its log. No survey is long enough to
+ * A replica mostly renames a snapshot when it is complete, and then records that in its log. No profile is long enough to
  * see those calls in a server with large limits, and a count from the replica's start would end within its recovery.
  */
 const INSTALLATION_POINTS: readonly StoringPoint[] = [
@@ -132,24 +132,24 @@ function listInterruptions(subject: Subject): Interruption[] {
 
 function catchUp(absence: Failure, lag: Lag, interruption: Interruption | undefined): Round {
   return (cluster) => {
-    const { course, watchers } = cluster;
+    const { builder, watchers } = cluster;
     // A fixed primary is the first node. Any other leader is replaced before the changes begin.
     const isFixed = cluster.leadership === "fixed";
-    const replica = isFixed ? course.random.pick(cluster.replicas.slice(1)) : cluster.chooseReplica();
+    const replica = isFixed ? builder.random.pick(cluster.replicas.slice(1)) : cluster.chooseReplica();
     const others = cluster.listOthers(replica);
     const source = others[0] as Member;
     cluster.beginRound();
-    const from = course.now;
+    const from = builder.now;
     // The first change may have to wait until the cluster has given up on the replica.
     watchers.change(from + cluster.hop, source);
-    course.now += cluster.failovers(2);
-    watchers.changeEachKind(course.now, source);
-    course.now += cluster.failovers(0.5);
+    builder.now += cluster.failovers(2);
+    watchers.changeEachKind(builder.now, source);
+    builder.now += cluster.failovers(0.5);
     fill(cluster, source, lag.writes);
-    const until = course.now + (lag.time ?? cluster.failovers(0.5));
-    course.now = from;
-    absence.strike(cluster, replica.subject, until - from);
-    course.now = until;
+    const until = builder.now + (lag.time ?? cluster.failovers(0.5));
+    builder.now = from;
+    absence.inject(cluster, replica.subject, until - from);
+    builder.now = until;
     watchReturn(cluster, replica, source, interruption);
     cluster.endRound([...others, replica]);
     relyOn(cluster, replica, () => cluster.readBack([replica], cluster.changesOfRound));
@@ -169,49 +169,52 @@ function listRoundsWithSuccessor(subject: Subject): Round[] {
  */
 function catchUpWithSuccessor(takeover: Step, point: StoringPoint): Round {
   return (cluster) => {
-    const { course, watchers } = cluster;
+    const { builder, watchers } = cluster;
     const replica = cluster.chooseReplica();
-    const others = course.random.shuffle(cluster.listOthers(replica));
+    const others = builder.random.shuffle(cluster.listOthers(replica));
     const half = Math.floor(others.length / 2);
     const [leaving, staying] = [others.slice(0, half), others.slice(half)];
     const lasts = cluster.failovers(LONG_OUTAGE);
     cluster.beginRound();
-    KILLED.strike(cluster, replica.subject, lasts);
-    watchers.changeEachKind(course.now + cluster.failovers(2), pickInTurn(staying, 0));
-    course.now += lasts;
-    const [from, until] = [course.now, course.now + lasts];
-    for (const { subject } of leaving) KILLED.strike(cluster, subject, lasts);
+    KILLED.inject(cluster, replica.subject, lasts);
+    watchers.changeEachKind(builder.now + cluster.failovers(2), pickInTurn(staying, 0));
+    builder.now += lasts;
+    const [from, until] = [builder.now, builder.now + lasts];
+    for (const { subject } of leaving) KILLED.inject(cluster, subject, lasts);
     // One of these nodes may have led so far, and would go on without an election.
-    for (const { subject } of staying) RESTARTED.strike(cluster, subject, lasts);
-    const isElected = cluster.slowLinks(from, until, { trigger: { step: takeover, nth: 1, by: course.stores }, until });
+    for (const { subject } of staying) RESTARTED.inject(cluster, subject, lasts);
+    const isElected = cluster.slowLinks(from, until, {
+      trigger: { step: takeover, nth: 1, by: builder.stores },
+      until,
+    });
     const timing: Timing = { trigger: { ...point, by: replica.subject }, until, afterPrevious: isElected };
-    cluster.course.inject(from, measureRestart(cluster), replica.subject, KILL, timing);
+    cluster.builder.inject(from, measureRestart(cluster), replica.subject, KILL, timing);
     for (const { subject } of staying)
-      cluster.course.inject(from, 2 * lasts, subject, KILL, { until: until + lasts, afterPrevious: true });
-    course.now = until + cluster.failovers(2);
+      cluster.builder.inject(from, 2 * lasts, subject, KILL, { until: until + lasts, afterPrevious: true });
+    builder.now = until + cluster.failovers(2);
     cluster.readBack([replica], cluster.changesOfRound);
-    course.now = until + lasts;
+    builder.now = until + lasts;
     cluster.endRound();
   };
 }
 
 /** Overwrites a few keys. A cluster that takes no write without the replica gets the others when it is back. */
-function fill({ course }: ClusterCourse, { forChanges: target }: Member, writes: number): void {
-  const keys = Array.from({ length: FILLED_KEYS }, () => course.createKey());
+function fill({ builder }: ClusterPlan, { forChanges: target }: Member, writes: number): void {
+  const keys = Array.from({ length: FILLED_KEYS }, () => builder.createKey());
   for (let place = 0; place < writes; place++) {
-    const operation = course.createChange(pickInTurn(keys, place));
-    course.addStep({ ...(place === 0 && { at: course.now }), wait: 0, operation, target }, "filler");
+    const operation = builder.createChange(pickInTurn(keys, place));
+    builder.addStep({ ...(place === 0 && { at: builder.now }), wait: 0, operation, target }, "filler");
   }
-  course.now += writes * course.period;
+  builder.now += writes * builder.period;
 }
 
-function watchReturn(cluster: ClusterCourse, replica: Member, source: Member, interruption?: Interruption): void {
-  const { course, watchers } = cluster;
-  const from = course.now;
+function watchReturn(cluster: ClusterPlan, replica: Member, source: Member, interruption?: Interruption): void {
+  const { builder, watchers } = cluster;
+  const from = builder.now;
   const until = from + cluster.failovers(LONG_OUTAGE);
   const missed = cluster.changesOfRound;
   // Slow links make the copy take longer. They begin with the first message to the replica, after the calls of its
-  // recovery. The kind of that message depends on how far the replica is behind, so the survey cannot tell it.
+  // recovery. The kind of that message depends on how far the replica is behind, so the profile cannot tell it.
   const trigger: Trigger = { step: { message: ANY_MESSAGE, edge: "delivered" }, nth: 1, by: replica.subject };
   const isSlowed = cluster.slowLinks(from, until, { trigger, until });
   if (interruption !== undefined) {
@@ -221,11 +224,11 @@ function watchReturn(cluster: ClusterCourse, replica: Member, source: Member, in
     // Slower syncs would look like a failure to the other nodes.
     const slowDisk = slowSyncs(cluster.failovers(0.1));
     if (isSlow)
-      cluster.course.inject(from, cluster.failovers(1), replica.subject, slowDisk, { until, afterPrevious: isSlowed });
+      cluster.builder.inject(from, cluster.failovers(1), replica.subject, slowDisk, { until, afterPrevious: isSlowed });
     const delay = isSlow && { delay: cluster.failovers(0.4) };
     const timing: Timing = { trigger: { ...point, by: replica.subject, ...delay }, until, afterPrevious: isSlowed };
-    cluster.course.inject(from, lasts, first as FaultSubject, fault, timing);
-    for (const on of further) cluster.course.inject(from, lasts, on, fault, { until, afterPrevious: true });
+    cluster.builder.inject(from, lasts, first as FaultSubject, fault, timing);
+    for (const on of further) cluster.builder.inject(from, lasts, on, fault, { until, afterPrevious: true });
     if (victim !== "replica") watchers.readBack(from + cluster.failovers(isSlow ? 2.5 : 1.75), [replica], missed);
   }
   // Most servers begin at once or with the next heartbeat, so the pauses grow.
@@ -233,11 +236,11 @@ function watchReturn(cluster: ClusterCourse, replica: Member, source: Member, in
     watchers.change(from + wait, source);
     watchers.readBack(from + wait, [replica], [pickInTurn(missed, place)]);
   }
-  course.now = until;
+  builder.now = until;
 }
 
 function listVictims(
-  cluster: ClusterCourse,
+  cluster: ClusterPlan,
   victim: Interruption["victim"],
   replica: Member,
   source: Member,

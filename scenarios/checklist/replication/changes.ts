@@ -4,7 +4,7 @@ import type { OperationName } from "../../../runs/plans/operation-table.ts";
 import { supportedWorkloads } from "../../../runs/plans/supported-operations.ts";
 import { keyedOperations } from "../../../runs/plans/workload-table.ts";
 import type { PlannedOperation, WorkloadKind } from "../../kit.ts";
-import { getMainWorkload, type Course, type KeyRead } from "../course.ts";
+import { getMainWorkload, type ItemPlan, type KeyRead } from "../item-plan.ts";
 import { pickInTurn } from "./members.ts";
 
 export interface WatchedChange extends KeyRead {
@@ -25,13 +25,13 @@ const BYTES = 24;
 /** The kinds take turns, and each change has a key of its own, because a later value would hide a loss. */
 export class Changes {
   readonly kinds: readonly ChangeKind[];
-  private readonly course: Course;
+  private readonly builder: ItemPlan;
   private turn: number;
 
-  constructor(course: Course) {
-    const { design, random } = course;
+  constructor(builder: ItemPlan) {
+    const { design, random } = builder;
     const workloads = new Set([getMainWorkload(design), ...supportedWorkloads(design)]);
-    this.course = course;
+    this.builder = builder;
     this.kinds = [...workloads].flatMap((workload): ChangeKind[] => {
       if (workload === "register") return [workload, "overwrite", ...this.keepDeclared(["delete", "cas"])];
       return workload === "bank" ? [workload, ...this.keepDeclared(["transfer"])] : [workload];
@@ -46,14 +46,14 @@ export class Changes {
   /** Returns a change that must not take effect twice, or the next one if the adapter has none. */
   createUnrepeatable(): WatchedChange {
     const kinds = this.kinds.filter((kind) => UNREPEATABLE.has(kind));
-    return kinds.length === 0 ? this.createNext() : this.create(this.course.random.pick(kinds));
+    return kinds.length === 0 ? this.createNext() : this.create(this.builder.random.pick(kinds));
   }
 
   create(kind: ChangeKind): WatchedChange {
-    const { course } = this;
-    const key = course.createKey();
+    const { builder } = this;
+    const key = builder.createKey();
     if (kind === "transfer") {
-      const to = course.createKey();
+      const to = builder.createKey();
       return {
         workload: "bank",
         preparation: { op: "deposit", keys: [key, to], amount: 2 },
@@ -62,7 +62,7 @@ export class Changes {
       };
     }
     if (kind !== "overwrite" && kind !== "delete" && kind !== "cas") return this.createPlain(kind, key);
-    const old = `v${course.createSerial()}`;
+    const old = `v${builder.createSerial()}`;
     const preparation = { op: "write", key, value: old, bytes: BYTES } as const;
     const plain = { ...this.createPlain("register", key), preparation };
     if (kind === "overwrite") return plain;
@@ -70,34 +70,34 @@ export class Changes {
   }
 
   /** Returns a function that plans one change after another of the same key, for clients that compete. */
-  createRivals(workload = getMainWorkload(this.course.design)): () => WatchedChange {
-    const { course } = this;
-    const key = course.createKey();
+  createRivals(workload = getMainWorkload(this.builder.design)): () => WatchedChange {
+    const { builder } = this;
+    const key = builder.createKey();
     const swaps = workload === "register" && this.kinds.includes("cas");
     return () => {
       const plain = this.createPlain(workload, key);
-      if (!swaps || course.random.chance(1, 2)) return plain;
+      if (!swaps || builder.random.chance(1, 2)) return plain;
       return { ...plain, change: { ...this.createSwap(key, null), expectsKnown: true } };
     };
   }
 
   /** Returns a workload whose changes build on each other, so that a later one cannot hide a loss, or else the main one. */
   chooseCumulative(): WorkloadKind {
-    return CUMULATIVE.find((workload) => this.kinds.includes(workload)) ?? getMainWorkload(this.course.design);
+    return CUMULATIVE.find((workload) => this.kinds.includes(workload)) ?? getMainWorkload(this.builder.design);
   }
 
   private createPlain(workload: WorkloadKind, key: string): WatchedChange {
-    const { change, read } = keyedOperations(workload, BYTES, this.course.createSerial());
-    const scans = workload === "register" && this.keepDeclared(["scan"]).length > 0 && this.course.random.chance(1, 4);
+    const { change, read } = keyedOperations(workload, BYTES, this.builder.createSerial());
+    const scans = workload === "register" && this.keepDeclared(["scan"]).length > 0 && this.builder.random.chance(1, 4);
     return { workload, change: change(key), read: scans ? { op: "scan", from: key, limit: 1 } : read(key) };
   }
 
   private createSwap(key: string, from: string | null): Extract<PlannedOperation, { readonly op: "cas" }> {
-    return { op: "cas", key, from, to: `v${this.course.createSerial()}`, bytes: BYTES };
+    return { op: "cas", key, from, to: `v${this.builder.createSerial()}`, bytes: BYTES };
   }
 
   private keepDeclared<Name extends OperationName>(names: readonly Name[]): Name[] {
-    const { operations } = this.course.design;
+    const { operations } = this.builder.design;
     return names.filter((name) => operations?.some((declared) => declared === name) ?? true);
   }
 }

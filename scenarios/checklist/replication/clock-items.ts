@@ -2,7 +2,7 @@
 
 import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import type { Item, Subject } from "../item.ts";
-import { LONG_OUTAGE } from "./cluster-course.ts";
+import { LONG_OUTAGE } from "./cluster-plan.ts";
 import { chooseAbsence } from "./failures.ts";
 import { packRounds, type Round } from "./rounds.ts";
 
@@ -17,21 +17,21 @@ export function listClockItems(subject: Subject): Item[] {
 /** One key is changed at every node: before one clock is wrong, while it is, and after that node has failed. */
 function skewClock(microseconds: number): Round {
   return (cluster) => {
-    const { course, watchers, replicas, subject } = cluster;
+    const { builder, watchers, replicas, subject } = cluster;
     const createRival = watchers.changes.createRivals();
     const takeTurns = (): void => {
       // Each node follows each other one, if there are three.
-      watchers.takeTurns(course.now, [...replicas, ...replicas.toReversed().slice(1)], createRival);
-      course.now += cluster.failovers(0.5) + 4 * replicas.length * course.period;
+      watchers.takeTurns(builder.now, [...replicas, ...replicas.toReversed().slice(1)], createRival);
+      builder.now += cluster.failovers(0.5) + 4 * replicas.length * builder.period;
     };
     const node = cluster.chooseLeader();
     cluster.beginRound();
     takeTurns();
-    cluster.course.inject(course.now, cluster.failovers(1 + LONG_OUTAGE), node, { kind: "clock-skew", microseconds });
-    course.now += cluster.hop;
+    cluster.builder.inject(builder.now, cluster.failovers(1 + LONG_OUTAGE), node, { kind: "clock-skew", microseconds });
+    builder.now += cluster.hop;
     takeTurns();
-    chooseAbsence(subject)?.strike(cluster, node, cluster.failovers(LONG_OUTAGE));
-    course.now += cluster.failovers(LONG_OUTAGE - 1);
+    chooseAbsence(subject)?.inject(cluster, node, cluster.failovers(LONG_OUTAGE));
+    builder.now += cluster.failovers(LONG_OUTAGE - 1);
     takeTurns();
     cluster.endRound();
   };

@@ -7,10 +7,10 @@ import type { Step } from "../../../runs/faults/trigger.ts";
 import { toleratesKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault } from "../../kit.ts";
 import { BETWEEN, FROM_NODES, PRIMARY } from "../../schedules/schedule.ts";
-import { toleratesOnAll } from "../course.ts";
+import { toleratesOnAll } from "../item-plan.ts";
 import type { Timing } from "../../definition/plan-builder.ts";
 import type { Item, Subject } from "../item.ts";
-import { LONG_OUTAGE, SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
+import { LONG_OUTAGE, SHORT_OUTAGE, type ClusterPlan } from "./cluster-plan.ts";
 import { measureRestart } from "./failures.ts";
 import { KILL, POWER_LOSS } from "../../schedules/schedule.ts";
 import { findLeadership, findTakeover, listMembers, type Member } from "./members.ts";
@@ -51,8 +51,8 @@ export function listElectionItems(subject: Subject): Item[] {
   ];
 }
 
-function awaitTakeover({ course }: ClusterCourse, step: Step, nth: number, until: Duration, delay = 0): Timing {
-  return { trigger: { step, nth, by: course.stores, there: true, ...(delay > 0 && { delay }) }, until };
+function awaitTakeover({ builder }: ClusterPlan, step: Step, nth: number, until: Duration, delay = 0): Timing {
+  return { trigger: { step, nth, by: builder.stores, there: true, ...(delay > 0 && { delay }) }, until };
 }
 
 /**
@@ -61,23 +61,23 @@ function awaitTakeover({ course }: ClusterCourse, step: Step, nth: number, until
  */
 function restartVoter(promotion: Step, place: number, crash: Fault): Round {
   return (cluster) => {
-    const { course, watchers, servers } = cluster;
+    const { builder, watchers, servers } = cluster;
     const voter = servers[place] as Member;
     const candidates = cluster.listOthers(voter);
     const lasts = cluster.failovers(LONG_OUTAGE + 1);
     cluster.beginRound();
-    const [from, until] = [course.now, course.now + lasts];
+    const [from, until] = [builder.now, builder.now + lasts];
     separate(cluster, candidates, lasts);
-    for (const { subject } of candidates) cluster.course.inject(from, measureRestart(cluster), subject, crash);
+    for (const { subject } of candidates) cluster.builder.inject(from, measureRestart(cluster), subject, crash);
     // The voter starts last, so that it is not the first to stand itself.
-    cluster.course.inject(from, cluster.failovers(0.5), voter.subject, crash);
+    cluster.builder.inject(from, cluster.failovers(0.5), voter.subject, crash);
     cluster.slowLinks(from, until);
     const takeover = awaitTakeover(cluster, promotion, 1, until);
-    cluster.course.inject(from, cluster.failovers(1), PRIMARY, FROM_NODES, takeover);
-    cluster.course.inject(from, measureRestart(cluster), voter.subject, crash, { afterPrevious: true, until });
+    cluster.builder.inject(from, cluster.failovers(1), PRIMARY, FROM_NODES, takeover);
+    cluster.builder.inject(from, measureRestart(cluster), voter.subject, crash, { afterPrevious: true, until });
     watchers.meetSuccessors(from, until, 2);
     watchers.probe(from + cluster.failovers(LONG_OUTAGE));
-    course.now = until;
+    builder.now = until;
     cluster.endRound();
     relyOnAny(cluster, candidates);
   };
@@ -89,51 +89,51 @@ function restartVoter(promotion: Step, place: number, crash: Fault): Round {
  */
 function restartBetweenRivals(place: number, crash: Fault): Round {
   return (cluster) => {
-    const { course, watchers, hop, approach, subject } = cluster;
+    const { builder, watchers, hop, approach, subject } = cluster;
     const voter = cluster.servers[place] as Member;
-    const others = course.random.shuffle(cluster.listOthers(voter));
+    const others = builder.random.shuffle(cluster.listOthers(voter));
     const createRival = watchers.changes.createRivals(watchers.changes.chooseCumulative());
     const lasts = cluster.failovers(1);
     cluster.beginRound();
-    const from = course.now;
+    const from = builder.now;
     // The connections between the nodes must be open before the links become slow.
     for (const member of others) watchers.change(from - approach, member);
     separate(cluster, others, lasts);
     cluster.slowLinks(from, from + lasts);
     // A node that the voter has refused at first has asked again by then.
-    cluster.course.inject(from + approach, measureRestart(cluster), voter.subject, crash);
+    cluster.builder.inject(from + approach, measureRestart(cluster), voter.subject, crash);
     const wait = approach + measureRestart(cluster) + subject.storage.restartTime + 2 * hop;
     for (const [turn, rival] of [others[0] as Member, others.at(-1) as Member].entries()) {
       watchers.change(from + 1 + turn * hop, rival, createRival());
       if (toleratesOnAll(subject.design, "disk-stall"))
-        cluster.course.inject(from, wait + Math.floor((turn * approach) / 2), rival.subject, { kind: "disk-stall" });
+        cluster.builder.inject(from, wait + Math.floor((turn * approach) / 2), rival.subject, { kind: "disk-stall" });
     }
-    course.now += lasts;
+    builder.now += lasts;
     cluster.endRound();
   };
 }
 
 /** Cuts the links between two halves of the candidates. Of five nodes, each needs a second vote from its own half. */
-function separate(cluster: ClusterCourse, candidates: readonly Member[], lasts: Duration): void {
+function separate(cluster: ClusterPlan, candidates: readonly Member[], lasts: Duration): void {
   const half = Math.ceil(candidates.length / 2);
   for (const { subject: one } of candidates.slice(0, half))
     for (const { subject: and } of candidates.slice(half))
-      cluster.course.inject(cluster.course.now, lasts, { ...one, and }, BETWEEN);
+      cluster.builder.inject(cluster.builder.now, lasts, { ...one, and }, BETWEEN);
 }
 
 /** Each leader takes a change and fails, and its predecessor returns in time for the next election. */
 function interruptSuccessors(promotion: Step, fault: Fault, hops: number): Round {
   return (cluster) => {
-    const { course, watchers, hop } = cluster;
+    const { builder, watchers, hop } = cluster;
     const lasts = cluster.failovers(SHORT_OUTAGE);
     cluster.beginRound();
-    const [from, until] = [course.now, course.now + (SUCCESSORS + 2) * cluster.failovers(2)];
+    const [from, until] = [builder.now, builder.now + (SUCCESSORS + 2) * cluster.failovers(2)];
     cluster.slowLinks(from - cluster.approach, until);
     watchers.changeUntil(from, hop);
     for (const time of FAILURES_OF_LEADERS)
-      cluster.course.inject(from + cluster.failovers(time), lasts, PRIMARY, fault);
+      cluster.builder.inject(from + cluster.failovers(time), lasts, PRIMARY, fault);
     for (let nth = 1; nth <= SUCCESSORS; nth++)
-      cluster.course.inject(
+      cluster.builder.inject(
         from,
         lasts,
         PRIMARY,
@@ -141,13 +141,13 @@ function interruptSuccessors(promotion: Step, fault: Fault, hops: number): Round
         awaitTakeover(cluster, promotion, nth, until, Math.floor(hops * hop)),
       );
     watchers.meetSuccessors(from, until, SUCCESSORS + 1);
-    course.now = until;
+    builder.now = until;
     cluster.endRound();
     relyOnAny(cluster, cluster.replicas);
   };
 }
 
-function relyOnAny(cluster: ClusterCourse, members: readonly Member[]): void {
-  const member = cluster.course.random.pick(members);
+function relyOnAny(cluster: ClusterPlan, members: readonly Member[]): void {
+  const member = cluster.builder.random.pick(members);
   relyOn(cluster, member, () => cluster.readBack([member], cluster.changesOfRound));
 }

@@ -2,7 +2,7 @@
 
 import { findStopTimeout } from "../../../runs/faults/graceful-stop.ts";
 import type { Item, Subject } from "../item.ts";
-import { LONG_OUTAGE, SHORT_OUTAGE } from "./cluster-course.ts";
+import { LONG_OUTAGE, SHORT_OUTAGE } from "./cluster-plan.ts";
 import {
   ANSWERED_LATE,
   CONNECTIONS_BREAK,
@@ -93,9 +93,9 @@ function failLeader(failure: Failure, length: number): Round {
   return (cluster) => {
     const lasts = cluster.failovers(length);
     cluster.beginRound();
-    failure.strike(cluster, cluster.chooseLeader(), lasts);
+    failure.inject(cluster, cluster.chooseLeader(), lasts);
     cluster.watchOutage(lasts);
-    cluster.watchers.probe(cluster.course.now + cluster.hop);
+    cluster.watchers.probe(cluster.builder.now + cluster.hop);
     cluster.endRound();
   };
 }
@@ -108,17 +108,17 @@ function failLeader(failure: Failure, length: number): Round {
  */
 function failLeaderQuietly(failure: Failure, isBrief: boolean): Round {
   return (cluster) => {
-    const { course, watchers, hop, subject } = cluster;
+    const { builder, watchers, hop, subject } = cluster;
     const takeover = isBrief ? subject.quickestTakeover : undefined;
     const lasts = takeover ? Math.floor(SHORT_OUTAGE * takeover) + cluster.approach : cluster.failovers(SHORT_OUTAGE);
     cluster.beginRound();
-    const from = course.now;
+    const from = builder.now;
     watchers.change(from - cluster.approach + hop, cluster.chooseReplica());
-    failure.strike(cluster, cluster.chooseLeader(), lasts);
+    failure.inject(cluster, cluster.chooseLeader(), lasts);
     for (const member of cluster.replicas) watchers.change(from + hop, member);
     if (cluster.seesTakeovers) watchers.meetSuccessor(from, from + lasts, []);
     else watchers.probe(from + Math.floor((3 * lasts) / 4));
-    course.now += lasts;
+    builder.now += lasts;
     cluster.endRound();
   };
 }

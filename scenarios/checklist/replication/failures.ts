@@ -1,4 +1,4 @@
-/** The ways in which a node of a cluster fails. Each begins at the present time of a course. */
+/** The ways in which a node of a cluster fails. Each begins at the present time of a schedule. */
 
 import { MICROSECOND } from "../../../host/time.ts";
 import { findRarestNeed, needOfKind, type Need } from "../../../runs/faults/needs.ts";
@@ -6,12 +6,12 @@ import { toleratesKind, type FaultKind } from "../../../topologies/definition/fa
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
 import { BETWEEN, FROM_NODES, KILL, POWER_LOSS, RESET } from "../../schedules/schedule.ts";
 import type { Subject } from "../item.ts";
-import type { ClusterCourse } from "./cluster-course.ts";
+import type { ClusterPlan } from "./cluster-plan.ts";
 
 export interface Failure {
   /** The kinds of faults that a design must tolerate. */
   readonly kinds: readonly FaultKind[];
-  readonly strike: (cluster: ClusterCourse, on: FaultSubject, lasts: Duration) => void;
+  readonly inject: (cluster: ClusterPlan, on: FaultSubject, lasts: Duration) => void;
 }
 
 const HOUR_IN_MICROSECONDS = 3_600_000_000;
@@ -22,23 +22,23 @@ const MAX_SLOWDOWN = 1_000_000;
 function failBy(fault: Fault): Failure {
   return {
     kinds: [fault.kind],
-    strike: (cluster, on, lasts) => cluster.course.inject(cluster.course.now, lasts, on, fault),
+    inject: (cluster, on, lasts) => cluster.builder.inject(cluster.builder.now, lasts, on, fault),
   };
 }
 
 function combine(...failures: readonly Failure[]): Failure {
   return {
     kinds: failures.flatMap(({ kinds }) => kinds),
-    strike: (cluster, on, lasts) => failures.forEach(({ strike }) => strike(cluster, on, lasts)),
+    inject: (cluster, on, lasts) => failures.forEach(({ inject }) => inject(cluster, on, lasts)),
   };
 }
 
 /** The node is back before the others can replace it. */
-function shorten({ kinds, strike }: Failure): Failure {
-  return { kinds, strike: (cluster, on) => strike(cluster, on, measureRestart(cluster)) };
+function shorten({ kinds, inject }: Failure): Failure {
+  return { kinds, inject: (cluster, on) => inject(cluster, on, measureRestart(cluster)) };
 }
 
-export function measureRestart({ subject, hop }: ClusterCourse): Duration {
+export function measureRestart({ subject, hop }: ClusterPlan): Duration {
   return subject.storage.downtime + hop;
 }
 
@@ -67,7 +67,7 @@ export const CONNECTIONS_BREAK: Failure = {
 /** What the node has sent meanwhile never arrives, but it keeps its memory. */
 export const DISCONNECTED = combine(CUT_OFF, {
   kinds: [RESET.kind],
-  strike: (cluster, on, lasts) => cluster.course.inject(cluster.course.now + lasts - 1, 0, on, RESET),
+  inject: (cluster, on, lasts) => cluster.builder.inject(cluster.builder.now + lasts - 1, 0, on, RESET),
 });
 
 /** A lease that goes by the wall clock does not end. */
@@ -79,42 +79,42 @@ export const CUT_OFF_WITH_CLOCK_BACK = combine(
 /** The node hears the others in time, and they hear it after they have replaced it. */
 export const HEARD_LATE: Failure = {
   kinds: ["slow-link"],
-  strike(cluster, on, lasts) {
+  inject(cluster, on, lasts) {
     const latency = Math.floor((2 * lasts) / 3);
-    cluster.course.inject(cluster.course.now, latency, on, { kind: "slow-link", latency, to: "servers" });
+    cluster.builder.inject(cluster.builder.now, latency, on, { kind: "slow-link", latency, to: "servers" });
   },
 };
 
 /** The answers to the node's last messages reach it only after the others have replaced it, and before any news of that. */
 export const ANSWERED_LATE: Failure = {
   kinds: ["held-messages", "slow-link"],
-  strike(cluster, on, lasts) {
-    const { course, approach, subject } = cluster;
+  inject(cluster, on, lasts) {
+    const { builder, approach, subject } = cluster;
     const answers = (subject.messagePoints ?? []).filter(
       ({ edge, phase, role }) => edge === "delivered" && phase === "work" && role !== "replica",
     );
     for (const { message } of answers)
-      cluster.course.inject(course.now - approach, lasts, on, { kind: "held-messages", message, only: "received" });
+      cluster.builder.inject(builder.now - approach, lasts, on, { kind: "held-messages", message, only: "received" });
     // A partition of only this direction would also cut the node off from its clients.
-    cluster.course.inject(course.now, lasts, on, { kind: "slow-link", latency: lasts, to: "servers" });
+    cluster.builder.inject(builder.now, lasts, on, { kind: "slow-link", latency: lasts, to: "servers" });
   },
 };
 
 /** The node stores changes that no other has, and crashes before anybody has replaced it. */
 export const CUT_OFF_THEN_KILLED: Failure = {
   kinds: ["partition", "kill"],
-  strike(cluster, on, lasts) {
+  inject(cluster, on, lasts) {
     const delay = cluster.failovers(0.2);
-    cluster.course.inject(cluster.course.now, delay + 1, on, FROM_NODES);
-    cluster.course.inject(cluster.course.now + delay, lasts - delay, on, KILL);
+    cluster.builder.inject(cluster.builder.now, delay + 1, on, FROM_NODES);
+    cluster.builder.inject(cluster.builder.now + delay, lasts - delay, on, KILL);
   },
 };
 
 /** The node knows only from its disk which role it had, and nobody can tell it better. */
 export const RESTARTED_WHILE_CUT_OFF = combine(CUT_OFF, {
   kinds: ["kill"],
-  strike: (cluster, on) =>
-    cluster.course.inject(cluster.course.now + cluster.failovers(0.2), measureRestart(cluster), on, KILL),
+  inject: (cluster, on) =>
+    cluster.builder.inject(cluster.builder.now + cluster.failovers(0.2), measureRestart(cluster), on, KILL),
 });
 
 /**
@@ -123,10 +123,10 @@ export const RESTARTED_WHILE_CUT_OFF = combine(CUT_OFF, {
  */
 export const POWER_LOST_BEFORE_SYNC: Failure = {
   kinds: ["disk-slow", "power-loss"],
-  strike(cluster, on, lasts) {
-    const { course, approach } = cluster;
-    cluster.course.inject(course.now - approach, approach + 1, on, slowSyncs(approach));
-    cluster.course.inject(course.now, lasts, on, POWER_LOSS);
+  inject(cluster, on, lasts) {
+    const { builder, approach } = cluster;
+    cluster.builder.inject(builder.now - approach, approach + 1, on, slowSyncs(approach));
+    cluster.builder.inject(builder.now, lasts, on, POWER_LOSS);
   },
 };
 export const RESTARTED_BEFORE_SYNC = shorten(POWER_LOST_BEFORE_SYNC);
@@ -135,7 +135,7 @@ export const RESTARTED_BEFORE_SYNC = shorten(POWER_LOST_BEFORE_SYNC);
 export function cutLinkTo(other: FaultSubject): Failure {
   return {
     kinds: ["partition"],
-    strike: (cluster, on, lasts) => cluster.course.inject(cluster.course.now, lasts, { ...on, and: other }, BETWEEN),
+    inject: (cluster, on, lasts) => cluster.builder.inject(cluster.builder.now, lasts, { ...on, and: other }, BETWEEN),
   };
 }
 
@@ -143,15 +143,15 @@ export function cutLinkTo(other: FaultSubject): Failure {
 export function killWithOthers(ofOthers: Failure): Failure {
   return {
     kinds: [...ofOthers.kinds, "kill"],
-    strike(cluster, on, lasts) {
+    inject(cluster, on, lasts) {
       const { replicas, servers } = cluster;
       const others: FaultSubject[] =
         on.role === "primary"
           ? [{ role: "replica", choice: 0, count: servers.length - 1 }]
           : replicas.map(({ subject }) => subject).filter((subject) => subject !== on);
       // The others fail first, because the roles are no longer known once the leader is down.
-      for (const other of others) ofOthers.strike(cluster, other, lasts);
-      KILLED.strike(cluster, on, lasts);
+      for (const other of others) ofOthers.inject(cluster, other, lasts);
+      KILLED.inject(cluster, on, lasts);
     },
   };
 }

@@ -3,9 +3,9 @@
 import type { Step } from "../../../runs/faults/trigger.ts";
 import type { ReadTarget } from "../../../topologies/clients/client-interface.ts";
 import { realProgramOf } from "../../../topologies/definition/real-program.ts";
-import { promotionOf } from "../../survey/failover-survey.ts";
+import { promotionOf } from "../../profile/failover-profile.ts";
 import type { FaultSubject } from "../../kit.ts";
-import { isApplication } from "../../survey/node-roles.ts";
+import { isApplication } from "../../profile/node-roles.ts";
 import type { Subject } from "../item.ts";
 
 /** A node, addressed by its place and not by its role, so that several faults and clients can mean the same one. */

@@ -1,10 +1,10 @@
-/** The items in which something goes wrong at each kind of message that the survey saw between the nodes. */
+/** The items in which something goes wrong at each kind of message that the profile saw between the nodes. */
 
 import { toleratesKind, type FaultKind } from "../../../topologies/definition/fault-model.ts";
 import type { Duration, Fault, FaultSubject } from "../../kit.ts";
 import { ALL, ALWAYS, FROM_NODES, KILL, POWER_LOSS, PRIMARY, RESET } from "../../schedules/schedule.ts";
 import type { Item, Subject } from "../item.ts";
-import { SHORT_OUTAGE, type ClusterCourse } from "./cluster-course.ts";
+import { SHORT_OUTAGE, type ClusterPlan } from "./cluster-plan.ts";
 import { chooseAbsence, CUT_OFF, CUT_OFF_THEN_KILLED, keepTolerated, KILLED, measureRestart } from "./failures.ts";
 import type { MessagePoint } from "./message-points.ts";
 import { packRounds, type Round } from "./rounds.ts";
@@ -21,7 +21,7 @@ interface Window {
 interface Mishap {
   readonly edge: MessagePoint["edge"];
   readonly kinds: readonly FaultKind[];
-  readonly strike: (cluster: ClusterCourse, point: MessagePoint, window: Window) => void;
+  readonly inject: (cluster: ClusterPlan, point: MessagePoint, window: Window) => void;
 }
 
 const ROUNDS_PER_ITEM = 5;
@@ -92,88 +92,88 @@ function keepNew(points: readonly MessagePoint[]): MessagePoint[] {
   });
 }
 
-function failAtStep(edge: Mishap["edge"], fault: Fault, measure: (cluster: ClusterCourse) => Duration): Mishap {
+function failAtStep(edge: Mishap["edge"], fault: Fault, measure: (cluster: ClusterPlan) => Duration): Mishap {
   return {
     edge,
     kinds: [fault.kind],
-    strike(cluster, { message, count }, { from, until, by }) {
-      const nth = cluster.course.random.between(1, Math.min(MAX_NTH, Math.ceil(count / 2)));
+    inject(cluster, { message, count }, { from, until, by }) {
+      const nth = cluster.builder.random.between(1, Math.min(MAX_NTH, Math.ceil(count / 2)));
       // A receiver that is still connected for a moment has acted on the message, but its answer has not arrived.
       const delay = fault === RESET && { delay: Math.floor(cluster.hop / 2) };
       const trigger = { step: { message, edge }, nth, by, there: true, ...delay };
-      cluster.course.inject(from, measure(cluster), by, fault, { trigger, until: until + measure(cluster) });
+      cluster.builder.inject(from, measure(cluster), by, fault, { trigger, until: until + measure(cluster) });
     },
   };
 }
 
 type Rates = Omit<Extract<Fault, { readonly kind: "unreliable-messages" }>, "kind">;
 
-function disturb(kinds: readonly FaultKind[], chooseRates: (cluster: ClusterCourse) => Rates): Mishap {
+function disturb(kinds: readonly FaultKind[], chooseRates: (cluster: ClusterPlan) => Rates): Mishap {
   return {
     edge: "sent",
     kinds,
-    strike(cluster, { message }, { from, until }) {
+    inject(cluster, { message }, { from, until }) {
       const fault: Fault = { kind: "unreliable-messages", message, ...chooseRates(cluster) };
-      cluster.course.inject(from, until - from, cluster.course.stores, fault);
+      cluster.builder.inject(from, until - from, cluster.builder.stores, fault);
     },
   };
 }
 
 /** Every datagram arrives twice. A change that is applied again counts twice, or undoes the next change of its key. */
-function repeatDatagrams(measureDelay: (cluster: ClusterCourse) => Duration): Round {
+function repeatDatagrams(measureDelay: (cluster: ClusterPlan) => Duration): Round {
   return (cluster) => {
-    const { course, watchers, hop, replicas } = cluster;
+    const { builder, watchers, hop, replicas } = cluster;
     cluster.beginRound();
-    const from = course.now;
+    const from = builder.now;
     const lasts = cluster.failovers(1);
     const maxDelay = measureDelay(cluster);
-    cluster.course.inject(from, lasts, course.stores, { kind: "unreliable-messages", repeated: ALWAYS, maxDelay });
+    cluster.builder.inject(from, lasts, builder.stores, { kind: "unreliable-messages", repeated: ALWAYS, maxDelay });
     for (const member of replicas) watchers.change(from + 1, member, watchers.changes.createUnrepeatable());
     for (const part of [0, 0.2, 0.4]) watchers.compete(from + 1 + cluster.failovers(part), 2 * hop);
-    course.now = from + lasts + maxDelay;
+    builder.now = from + lasts + maxDelay;
     cluster.endRound();
   };
 }
 
 function meet(point: MessagePoint, mishap: Mishap): Round {
   return (cluster) => {
-    const { course, watchers, hop } = cluster;
+    const { builder, watchers, hop } = cluster;
     cluster.beginRound();
     const returning = enterPhase(cluster, point);
-    const from = course.now;
+    const from = builder.now;
     const until = from + cluster.failovers(point.phase === "work" ? 1 : 2);
     cluster.slowLinks(from, until);
-    mishap.strike(cluster, point, { from, until, by: returning ?? selectRole(cluster, point) });
+    mishap.inject(cluster, point, { from, until, by: returning ?? selectRole(cluster, point) });
     if (point.phase === "takeover" && cluster.seesTakeovers) watchers.meetSuccessors(from, until, 2);
     if (point.phase === "work") {
       for (const member of cluster.replicas) watchers.change(from + 1, member, watchers.changes.createUnrepeatable());
       for (const part of [0, 0.2, 0.4]) watchers.compete(from + 1 + cluster.failovers(part), 2 * hop);
     }
     watchers.probe(until - cluster.failovers(0.5));
-    course.now = until + cluster.failovers(1);
+    builder.now = until + cluster.failovers(1);
     cluster.endRound();
   };
 }
 
-/** Leaves the course at the beginning of a phase. Returns the node that is back from a crash then, if there is one. */
-function enterPhase(cluster: ClusterCourse, { phase }: MessagePoint): FaultSubject | undefined {
-  const { course, watchers, subject, hop } = cluster;
+/** Leaves the schedule at the beginning of a phase. Returns the node that is back from a crash then, if there is one. */
+function enterPhase(cluster: ClusterPlan, { phase }: MessagePoint): FaultSubject | undefined {
+  const { builder, watchers, subject, hop } = cluster;
   if (phase === "work") return undefined;
   const [failure = chooseAbsence(subject)] = keepTolerated(subject, [FAILURES_OF_PHASES[phase]]);
   const victim = phase === "return" ? cluster.chooseReplica().subject : cluster.chooseLeader();
   const lasts = cluster.failovers(2);
   for (const member of cluster.replicas)
-    watchers.change(course.now - hop, member, watchers.changes.createUnrepeatable());
-  failure?.strike(cluster, victim, lasts);
+    watchers.change(builder.now - hop, member, watchers.changes.createUnrepeatable());
+  failure?.inject(cluster, victim, lasts);
   if (phase === "takeover") return undefined;
   // The node returns with changes that no other has, and lacks theirs.
-  for (const member of cluster.replicas) watchers.change(course.now + hop, member);
-  watchers.changeEachKind(course.now + cluster.failovers(SHORT_OUTAGE), course.random.pick(cluster.replicas));
-  course.now += lasts;
+  for (const member of cluster.replicas) watchers.change(builder.now + hop, member);
+  watchers.changeEachKind(builder.now + cluster.failovers(SHORT_OUTAGE), builder.random.pick(cluster.replicas));
+  builder.now += lasts;
   return phase === "return" ? victim : undefined;
 }
 
-function selectRole({ course }: ClusterCourse, { role }: MessagePoint): FaultSubject {
-  if (role === undefined) return course.stores;
+function selectRole({ builder }: ClusterPlan, { role }: MessagePoint): FaultSubject {
+  if (role === undefined) return builder.stores;
   return role === "primary" ? PRIMARY : { role, choice: 0, count: ALL };
 }

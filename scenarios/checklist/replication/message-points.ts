@@ -1,5 +1,5 @@
 /**
- * Finds the kinds of messages between nodes in the trace of a survey. The messages of a binary protocol all have one
+ * Finds the kinds of messages between nodes in the trace of a profile. The messages of a binary protocol all have one
  * name, so they are also told apart by the phase of the run, their direction, and the role of the node.
  */
 
@@ -26,11 +26,11 @@ export interface MessagePoint extends MessageStep {
   readonly role?: "primary" | "replica";
   /** Whether the messages are datagrams. Default false. */
   readonly isDatagram?: boolean;
-  /** How often the survey saw the step. */
+  /** How often the profile saw the step. */
   readonly count: number;
 }
 
-export interface SurveyedRun {
+export interface ProfiledRun {
   readonly records: readonly TraceRecord[];
   readonly faults: readonly FaultReport[];
   /** True time at which the cluster was ready. The messages of its first start never come again. */
@@ -40,18 +40,18 @@ export interface SurveyedRun {
   readonly takeover: Duration | undefined;
 }
 
-/** A successor's first messages come this much later than the survey's time for a takeover, at most. */
+/** A successor's first messages come this much later than the profile's time for a takeover, at most. */
 const TAKEOVER_MARGIN = 1.1;
-/** The survey makes dozens of operations, so the messages of each come more often than this. */
+/** The profile makes dozens of operations, so the messages of each come more often than this. */
 const MIN_COUNT_OF_WORK = 10;
 
-export function listMessagePoints(run: SurveyedRun): MessagePoint[] {
+export function listMessagePoints(run: ProfiledRun): MessagePoint[] {
   const points = new Map<string, MessagePoint>();
-  const calm = new Set<string>();
+  const faultFree = new Set<string>();
   /** For each point, the failures of a leader after which it was seen. */
   const seenAfter = new Map<string, Set<number>>();
-  const failures = run.faults.flatMap(({ strike }) => (strike?.primary === true ? strike.from : []));
-  const firstStrike = run.faults[0]?.strike?.from ?? Infinity;
+  const failures = run.faults.flatMap(({ injection }) => (injection?.primary === true ? injection.from : []));
+  const firstInjection = run.faults[0]?.injection?.from ?? Infinity;
   let leader: string | undefined;
   for (const { data, host, time } of run.records) {
     if (isEvent(data, "epoch-began")) leader = host;
@@ -67,7 +67,7 @@ export function listMessagePoints(run: SurveyedRun): MessagePoint[] {
     const step = { message, edge, ...(packet === "datagram" && { isDatagram: true }) };
     const point = { ...step, phase, ...(leader !== undefined && phase !== "return" && { role }) } as const;
     const key = JSON.stringify(point);
-    if (time < firstStrike) calm.add(message);
+    if (time < firstInjection) faultFree.add(message);
     points.set(key, { ...point, count: (points.get(key)?.count ?? 0) + 1 });
     seenAfter.set(key, (seenAfter.get(key) ?? new Set<number>()).add(failures.findLastIndex((from) => from <= time)));
   }
@@ -76,16 +76,17 @@ export function listMessagePoints(run: SurveyedRun): MessagePoint[] {
     phase !== "takeover" || seenAfter.get(key)?.size === failures.length;
   return separateHealing(
     [...points].flatMap(([key, point]) => (isRepeatable(key, point) ? point : [])),
-    calm,
+    faultFree,
   );
 }
 
 /** Returns undefined for a step that no item can bring about, such as a message to a node that is down. */
-function findPhase(run: SurveyedRun, time: number, node: string, peer: string): MessagePoint["phase"] | undefined {
+function findPhase(run: ProfiledRun, time: number, node: string, peer: string): MessagePoint["phase"] | undefined {
   const { faults, takeover } = run;
-  const { planned, strike } = faults.findLast((fault) => fault.strike !== undefined && fault.strike.from <= time) ?? {};
-  if (planned === undefined || strike === undefined) return "work";
-  const { hosts, primary, from, to } = strike;
+  const { planned, injection } =
+    faults.findLast((fault) => fault.injection !== undefined && fault.injection.from <= time) ?? {};
+  if (planned === undefined || injection === undefined) return "work";
+  const { hosts, primary, from, to } = injection;
   if (!hosts.includes(node) && !hosts.includes(peer))
     return primary && takeover !== undefined && time < from + TAKEOVER_MARGIN * takeover ? "takeover" : "work";
   if (time < to) return undefined;
@@ -99,9 +100,9 @@ function findPhase(run: SurveyedRun, time: number, node: string, peer: string): 
  *
  * @param calm the names of the messages before the first fault
  */
-function separateHealing(points: readonly MessagePoint[], calm: ReadonlySet<string>): MessagePoint[] {
+function separateHealing(points: readonly MessagePoint[], faultFree: ReadonlySet<string>): MessagePoint[] {
   const isRare = ({ message, phase, count }: MessagePoint): boolean =>
-    phase === "work" && count < MIN_COUNT_OF_WORK && !calm.has(message);
+    phase === "work" && count < MIN_COUNT_OF_WORK && !faultFree.has(message);
   const found = points.filter((point) => !isRare(point));
   for (const { role: _, ...point } of points.filter(isRare))
     if (!found.some((other) => other.message === point.message && other.edge === point.edge))

@@ -1,28 +1,29 @@
 /** Fits the items for disks to a cluster, whose runs cost several times as much as those of one node. */
 
-import { isReplicated } from "../../survey/node-roles.ts";
-import { chooseHardestCrash, toleratesOnAll, type Course } from "../course.ts";
+import { isReplicated } from "../../profile/node-roles.ts";
+import { chooseHardestCrash, toleratesOnAll, type ItemPlan } from "../item-plan.ts";
 import type { DiskSubject, Item } from "../item.ts";
-import { ClusterCourse } from "./cluster-course.ts";
+import { ClusterPlan } from "./cluster-plan.ts";
 import { listMembers, pickInTurn } from "./members.ts";
 import { depose, relyOn } from "./reliance.ts";
 
 /**
- * Most items strike all nodes, so that no replica can repair what a mistake has lost. They ask the same of a lone node.
- * A lone node always leads, however, so one item for each kind of call and of fault strikes a follower instead.
+ * Most items hit all nodes, so that no replica can repair what a mistake has lost. They ask the same of a lone node.
+ * A lone node always leads, however, so one item for each kind of call and of fault hits a follower instead.
  */
 export function fitToCluster(subject: DiskSubject, items: readonly Item[]): Item[] {
   const { design, storage, node } = subject;
   const place = listMembers(subject).replicas.findIndex((replica) => replica.subject.choice === node);
   if (!isReplicated(subject) || storage.isShared === true || place < 0) return [...items];
-  const strikesAll = toleratesOnAll(design, chooseHardestCrash(design)?.kind ?? "kill");
+  const targetsAll = toleratesOnAll(design, chooseHardestCrash(design)?.kind ?? "kill");
   const ofFollowers = chooseFollowerItems(items);
   return items.map((item): Item => {
-    if (ofFollowers.has(item)) return { ...item, plan: (course) => strikeOneNode(course, subject, item, place, true) };
+    if (ofFollowers.has(item))
+      return { ...item, plan: (builder) => injectIntoOneNode(builder, subject, item, place, true) };
     // The most basic questions are also about how the nodes acknowledge each other's changes.
     if (item.rank === 0) return item;
-    const planOnOneNode = (course: Course): void => strikeOneNode(course, subject, item, place, false);
-    return strikesAll ? { ...item, planOnOneNode } : { ...item, plan: planOnOneNode };
+    const planOnOneNode = (builder: ItemPlan): void => injectIntoOneNode(builder, subject, item, place, false);
+    return targetsAll ? { ...item, planOnOneNode } : { ...item, plan: planOnOneNode };
   });
 }
 
@@ -39,14 +40,20 @@ function chooseFollowerItems(items: readonly Item[]): ReadonlySet<Item> {
 }
 
 /** The cluster must afterwards rely on that node, or the others would hide what is wrong with its copy. */
-function strikeOneNode(course: Course, subject: DiskSubject, item: Item, place: number, mustFollow: boolean): void {
-  const cluster = new ClusterCourse(course, subject);
+function injectIntoOneNode(
+  builder: ItemPlan,
+  subject: DiskSubject,
+  item: Item,
+  place: number,
+  mustFollow: boolean,
+): void {
+  const cluster = new ClusterPlan(builder, subject);
   const isFixedPrimary = cluster.leadership === "fixed" && place === 0;
   const member = pickInTurn(cluster.replicas, mustFollow && isFixedPrimary ? 1 : place);
-  course.node = member.subject;
-  course.strikesOneNode = true;
+  builder.node = member.subject;
+  builder.targetsOneNode = true;
   if (mustFollow && cluster.leadership === "moving") depose(cluster, member);
-  item.plan(course);
-  course.write();
-  relyOn(cluster, member, () => cluster.readBack([member], course.listReads()));
+  item.plan(builder);
+  builder.write();
+  relyOn(cluster, member, () => cluster.readBack([member], builder.listReads()));
 }

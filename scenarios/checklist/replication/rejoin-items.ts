@@ -6,7 +6,7 @@
  */
 
 import type { Item, Subject } from "../item.ts";
-import { LONG_OUTAGE } from "./cluster-course.ts";
+import { LONG_OUTAGE } from "./cluster-plan.ts";
 import {
   CUT_OFF,
   CUT_OFF_THEN_KILLED,
@@ -21,7 +21,7 @@ import {
 import { pickInTurn } from "./members.ts";
 import { packRounds, type Round } from "./rounds.ts";
 
-/** The third outage is the first that is certain to strike the leader, which leads again in the fifth. */
+/** The third outage is the first that is certain to hit the leader, which leads again in the fifth. */
 const OUTAGES = 5;
 /** A change is read during this many outages, in each of which another node must answer for it. */
 const READS_PER_CHANGE = 3;
@@ -60,20 +60,20 @@ export function listRejoinItems(subject: Subject): Item[] {
  */
 function dwindle(failure: Failure, returning: number): Round {
   return (cluster) => {
-    const { course, watchers } = cluster;
-    const order = course.random.shuffle(cluster.replicas);
+    const { builder, watchers } = cluster;
+    const order = builder.random.shuffle(cluster.replicas);
     const last = pickInTurn(order, order.length - 1);
     const lasts = cluster.failovers(LONG_OUTAGE);
     cluster.beginRound();
-    const handover = course.now + (order.length - 1) * lasts;
+    const handover = builder.now + (order.length - 1) * lasts;
     for (const [place, member] of order.entries()) {
       const isBackEarly = member !== last && place < returning;
-      failure.strike(cluster, member.subject, handover + (isBackEarly ? -1 : lasts) - course.now);
+      failure.inject(cluster, member.subject, handover + (isBackEarly ? -1 : lasts) - builder.now);
       const staying = member === last ? pickInTurn(order, 0) : last;
-      watchers.change(course.now + cluster.hop, staying);
-      if (member === last) watchers.readBack(course.now + cluster.failovers(2), [staying], cluster.changesOfRound);
-      watchers.changeEachKind(course.now + cluster.failovers(2), staying);
-      course.now += lasts;
+      watchers.change(builder.now + cluster.hop, staying);
+      if (member === last) watchers.readBack(builder.now + cluster.failovers(2), [staying], cluster.changesOfRound);
+      watchers.changeEachKind(builder.now + cluster.failovers(2), staying);
+      builder.now += lasts;
     }
     cluster.endRound();
   };
@@ -81,16 +81,16 @@ function dwindle(failure: Failure, returning: number): Round {
 
 function failInTurn(failure: Failure): Round {
   return (cluster) => {
-    const { course, watchers } = cluster;
-    const order = course.random.shuffle(cluster.replicas);
+    const { builder, watchers } = cluster;
+    const order = builder.random.shuffle(cluster.replicas);
     const minority = Math.max(1, Math.floor((order.length - 1) / 2));
     const lasts = cluster.failovers(LONG_OUTAGE);
     const firstChanges: number[] = [];
     cluster.beginRound();
     for (let turn = 0; turn < OUTAGES; turn++) {
-      const from = course.now;
+      const from = builder.now;
       for (let place = 0; place < minority; place++)
-        failure.strike(cluster, pickInTurn(order, turn * minority + place).subject, lasts);
+        failure.inject(cluster, pickInTurn(order, turn * minority + place).subject, lasts);
       firstChanges.push(watchers.planned.length);
       watchers.changeUntil(from, cluster.hop);
       cluster.slowLinks(from - cluster.approach, from + cluster.failovers(1));
@@ -100,8 +100,8 @@ function failInTurn(failure: Failure): Round {
       const recent = watchers.planned.slice(firstChanges.at(-READS_PER_CHANGE - 1) ?? 0);
       watchers.readBack(from + cluster.failovers(2.25), [staying], recent);
       // The next outage begins only after this one, because a fault model may allow just one at a time.
-      course.now = from + lasts + 1;
+      builder.now = from + lasts + 1;
     }
-    course.now += cluster.failovers(1);
+    builder.now += cluster.failovers(1);
   };
 }

@@ -2,12 +2,12 @@
 
 import type { Need } from "../../../runs/faults/needs.ts";
 import { realProgramOf } from "../../../topologies/definition/real-program.ts";
-import { isReplicated } from "../../survey/node-roles.ts";
+import { isReplicated } from "../../profile/node-roles.ts";
 import type { Item, Subject } from "../item.ts";
-import { ClusterCourse } from "./cluster-course.ts";
+import { ClusterPlan } from "./cluster-plan.ts";
 
 /** A part of a plan that asks one question, and leaves the cluster whole. */
-export type Round = (cluster: ClusterCourse) => void;
+export type Round = (cluster: ClusterPlan) => void;
 
 export interface Packing {
   /** The number of rounds in one item. */
@@ -34,8 +34,8 @@ export function packRounds(subject: Subject, rounds: readonly Round[], packing: 
   return Array.from({ length }, (_, place) => ({
     rank: Math.max(best, ranks[place] ?? further ?? best) as Item["rank"],
     needs,
-    plan(course) {
-      const cluster = new ClusterCourse(course, subject);
+    plan(builder) {
+      const cluster = new ClusterPlan(builder, subject);
       cluster.useWatchers();
       if (hasSmallLimits) cluster.useSmallestSettings();
       for (const round of rounds.slice(place * size, (place + 1) * size)) round(cluster);

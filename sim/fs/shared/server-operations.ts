@@ -1,6 +1,6 @@
 import type { Kernel } from "../../kernel.ts";
 import { traceDisk, type DiskEvent } from "../disk-events.ts";
-import { canStrike, INJECTED_ERRORS, ONLY_EIO, type DiskFault, type InjectedError } from "../disk-fault.ts";
+import { canInject, INJECTED_ERRORS, ONLY_EIO, type DiskFault, type InjectedError } from "../disk-fault.ts";
 import type { ActiveFault } from "../fault-rules.ts";
 import { Errno } from "../errno.ts";
 import { FaultEffects, affects } from "../fault-effects.ts";
@@ -57,10 +57,10 @@ export class ServerOperations {
    * Executes an operation.
    *
    * @param path the path by which the caller knows the file
-   * @param strike a fault that strikes the operation without making it fail
+   * @param injection a fault that hits the operation without making it fail
    * @throws Errno
    */
-  execute(operation: VolumeOperation, path: string, strike: ActiveFault | undefined): Partial<Reply> {
+  execute(operation: VolumeOperation, path: string, injection: ActiveFault | undefined): Partial<Reply> {
     const { kernel, volume } = this;
     switch (operation.kind) {
       case "getattr": {
@@ -79,8 +79,8 @@ export class ServerOperations {
         const file = this.file(operation.inode);
         const { position } = operation;
         const asked = Math.max(0, Math.min(operation.length, file.size - position));
-        const bytes = new Uint8Array(this.effects.moved(strike, path, { kind: "read", position, count: asked }));
-        this.effects.rot(strike, file, path, position, bytes.length);
+        const bytes = new Uint8Array(this.effects.moved(injection, path, { kind: "read", position, count: asked }));
+        this.effects.rot(injection, file, path, position, bytes.length);
         volume.read(file, bytes, 0, bytes.length, position);
         this.effects.noticeDamage(file, path, bytes, 0, bytes.length, position);
         kernel.link(file.changedBy);
@@ -92,8 +92,8 @@ export class ServerOperations {
         const slab = volume.slabs.copy(operation.bytes, 0, operation.bytes.length);
         const { start } = volume.slabs;
         const asked = { kind: "write", position: operation.position, count: operation.bytes.length } as const;
-        const length = this.effects.moved(strike, path, asked);
-        const fate = this.effects.fateOf(strike, file, path);
+        const length = this.effects.moved(injection, path, asked);
+        const fate = this.effects.fateOf(injection, file, path);
         const count = this.keepingCopy(slab, () =>
           volume.write(file, slab, start, length, operation.position, false, fate),
         );
@@ -130,13 +130,13 @@ export class ServerOperations {
    * Makes durable what was unsynced in a file when the commit request arrived.
    *
    * @param position end of the file's log at that time
-   * @param strike see {@link execute}
+   * @param injection see {@link execute}
    * @throws Errno
    */
-  commit(number: number, position: number, path: string, strike: ActiveFault | undefined): Partial<Reply> {
+  commit(number: number, position: number, path: string, injection: ActiveFault | undefined): Partial<Reply> {
     const file = this.file(number);
     const { base } = file.unsynced;
-    if (this.syncs && !this.effects.sync(strike, file, path, position)) {
+    if (this.syncs && !this.effects.sync(injection, file, path, position)) {
       this.volume.syncFile(file, position, this.volume.order);
       if (base < position) {
         this.report({ kind: "file-synced", path, inode: file.number, size: file.unsynced.durableSize });
@@ -149,7 +149,7 @@ export class ServerOperations {
   /** Whether a fault would have any effect on an operation. @param position see {@link commit} */
   isAffectedBy(fault: DiskFault, operation: Operation, position: number): boolean {
     if (fault.kind === "device-lost") return true;
-    if (fault.kind === "error") return canStrike(fault, OPERATION_ERRORS[operation.kind] ?? ONLY_EIO);
+    if (fault.kind === "error") return canInject(fault, OPERATION_ERRORS[operation.kind] ?? ONLY_EIO);
     const inode = "inode" in operation ? this.volume.inodes.get(operation.inode) : undefined;
     if (operation.kind === "commit") {
       const unsynced = inode?.type === "file" && inode.unsynced.base < position;

@@ -84,7 +84,7 @@ export interface MountOptions {
 export interface SharedDiskOptions extends VirtualDiskOptions {
   /** The server's name on the network. Default: "disk". */
   readonly serverHost?: string;
-  /** Processor time per request. Default: 20 microseconds. */
+  /** CPU time per request. Default: 20 microseconds. */
   readonly cpuPerRequest?: Duration;
   /** Size of the server's duplicate-request cache. 0 disables it. Default: 1,024. */
   readonly rememberedReplies?: number;

@@ -4,7 +4,7 @@ import { simulateSample } from "../../../bench/reality/simulated-peers.ts";
 import { MICROSECOND } from "../../../host/time.ts";
 import { single } from "../../../topologies/single/single.ts";
 
-test("each round divides by its own single node, and throughput counts the leader's processor time instead of the clock", () => {
+test("each round divides by its own single node, and throughput counts the leader's CPU time instead of the clock", () => {
   const sample = (latency: number, leaderTime: number, duration: number) => ({
     latencies: [latency],
     writes: 100,
@@ -19,7 +19,7 @@ test("each round divides by its own single node, and throughput counts the leade
   expect(ratiosOf(rounds, 1, COMPARED.throughput)).toEqual([0.8, 0.5]);
 });
 
-test("a surcharge on requests adds that much processor time to a simulated write", { tags: ["slow"] }, async () => {
+test("a surcharge on requests adds that much CPU time to a simulated write", { tags: ["slow"] }, async () => {
   const costWith = async (surcharge: number): Promise<number> => {
     const model = { syncs: [400 * MICROSECOND], roundTrips: [100 * MICROSECOND], surcharge };
     const { leaderTime, writes } = await simulateSample({ name: "one node", design: single, nodes: 1 }, model);

@@ -369,7 +369,7 @@ describe("entries are the same whichever program wrote them", () => {
     }
   });
 
-  test("functions may have other usual names", () => {
+  test("functions may have other common names", () => {
     const text = lines(([process, type, , value]) => ({ process, type, f: "incr", value }), ENTRIES.slice(0, 2));
     expect(brief(parseHistory(text))).toEqual([[0, "increment", undefined, 5]]);
     expect(parseHistory(text, { skip: ["incr"] }).skipped).toBe(2);

@@ -31,7 +31,7 @@ const expectJudged = (write: (run: Run) => string, header = ""): void => {
 };
 
 describe("a table of operations can come", () => {
-  test("with any usual names", () => {
+  test("with any common names", () => {
     expectJudged((run) => `${Object.values(run).join()},${run.start + 1}`, "client,op,key,value,start,end\n");
     expectJudged(
       ({ client, f, key, value, start }) =>

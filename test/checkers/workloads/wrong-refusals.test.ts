@@ -44,7 +44,14 @@ test("a value that was written with another size is another one", () => {
 
 test("a wrong refusal breaks linearizability, except between failovers, where it may belong to any epoch", () => {
   const kinds = (topology: Topology) => {
-    const rest = { observed: [], crashes: [], broken: [], calmUntil: 0, damageFrom: Infinity, clientsPaused: false };
+    const rest = {
+      observed: [],
+      crashes: [],
+      broken: [],
+      faultFreeUntil: 0,
+      damageFrom: Infinity,
+      clientsPaused: false,
+    };
     const operations = recorded([...write(1, "b"), ...refused]);
     const ended = { healing: undefined, clientsFinished: true, finished: true, time: 100, limit: 1000 };
     return judge({ topology, excuse: "nothing", operations, ...rest, ...ended }).findings.map(({ kind }) => kind);

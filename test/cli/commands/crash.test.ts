@@ -58,7 +58,13 @@ test("a workload is explored with every kind of crash and fault, and holds", () 
   expect(out).toMatch(saying("crash-flipped-bits", { bits: count, noticed: count }));
   expect(out).toMatch(pattern`${saying("crash-faults", { faults: count, recoveries: count })}\n +EIO:before \d+, `);
   expect(out).toMatch(
-    saying("crash-fault-outcomes", { fault: "lying-sync", struck: count, kept: count, noticed: count, excused: count }),
+    saying("crash-fault-outcomes", {
+      fault: "lying-sync",
+      injected: count,
+      kept: count,
+      noticed: count,
+      excused: count,
+    }),
   );
   for (const line of out.split("\n")) expect(line.length).toBeLessThanOrEqual(100);
   expect(out).toMatch(pattern`${saying("crash-all-recovered")} ✔`);

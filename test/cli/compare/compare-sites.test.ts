@@ -29,7 +29,7 @@ test("the terminal and the review give the answer by site, and keep the names of
   const { code, out } = await answer("compare --system sites.json5 --quick --markdown review.md");
   expect(code).toBe(0);
   const sentences = out.replaceAll(/\n +/g, " ");
-  expect(sentences).toContain(say("en", "sites-hindrance-no-majority", { sites: ODD }));
+  expect(sentences).toContain(say("en", "sites-blocker-no-majority", { sites: ODD }));
   expect(sentences).toMatch(saying("sites-change-move", { from: ODD }));
   expect(out).toMatch(saying("sites-source-formula"));
   expect(out.split("\n").filter((line) => displayWidth(line) > DEFAULT_WIDTH)).toEqual([]);

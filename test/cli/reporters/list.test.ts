@@ -62,7 +62,7 @@ test("no line is wider than 100 columns, and the last line is the command to run
   );
 });
 
-test("a kind of fault that never struck is named, even if the expectation is met", () => {
+test("a kind of fault that never hit is named, even if the expectation is met", () => {
   const buffer = textTerminal();
   const faults = [
     { class: "kill", planned: 1, fired: 1 },

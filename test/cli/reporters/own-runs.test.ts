@@ -108,7 +108,7 @@ test("a picture shows the values of clients, and not the records that wrap them"
   const plan = { ...drawPlan(scenarios.get("register"), "raft:read-index", 1), topology, faults: [] };
   const around = { drain: new NodeDrain(), build: "test", now: () => 0, onProgress: () => undefined };
   const { recording } = (await recordRun(plan, "recording", around)).outcome;
-  const stored = recording.insides.stores.flatMap(({ writes }) => writes.flat().map(({ value }) => value));
+  const stored = recording.stateSamples.stores.flatMap(({ writes }) => writes.flat().map(({ value }) => value));
   const written = new Film(recording).operations.flatMap(({ op, value }) => (op === "write" ? value : []));
   expect(stored).toContain(null);
   expect(stored).toEqual(expect.arrayContaining(written));

@@ -96,7 +96,7 @@ describe("a saved case", { tags: ["slow"] }, () => {
     expect((await answer(`run --cases ${await kept()}`)).code).toBe(code);
   });
 
-  test("whose fault cannot strike is no pass without a new search", async () => {
+  test("whose fault cannot hit is no pass without a new search", async () => {
     const words = `run --cases ${await save(design(), `{ faults: [{ fault: "pause", on: "leader" }] }`)} --workers 1`;
     expect((await answer(`${words} --variants 0`)).code).toBe(2);
     expect((await answer(`${words} --variants 1`)).out).toMatch(

@@ -75,7 +75,7 @@ test("a bug that a sweep finds is saved, and replays by the printed command", { 
   expect(entry?.unexpected.map(({ fingerprint }) => fingerprint)).toContain(replayed.fingerprint);
 });
 
-test("suite nightly sweeps every careful mode, and begins without a survey", async () => {
+test("suite nightly sweeps every careful mode, and begins without a profile", async () => {
   const modes = await sweepModes(suites.get("nightly") as Suite, []);
   expect(modes.map(({ topology }) => topology)).toEqual(CAREFUL_MODES);
   expect(CAREFUL_MODES).toEqual(expect.arrayContaining(["single", "raft:lease", "sharded:wal-stream"]));

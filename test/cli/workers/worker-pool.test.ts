@@ -196,16 +196,16 @@ test("judging may take longer than the watchdog waits", async () => {
   expect(results).toEqual([{ seed: 1 }]);
 });
 
-test("a job that makes progress is ended at its own limit of processor time, and the next job runs", async () => {
+test("a job that makes progress is ended at its own limit of CPU time, and the next job runs", async () => {
   const costly = program(
     "costly",
     `while (job.seed === 1) Atomics.add(new Int32Array(workerData), ${Heartbeat.EVENTS}, 1);
     parentPort.postMessage({ type: "result", result: { seed: job.seed } });`,
   );
   const results: SeedResult[] = [];
-  const limited = jobs(2).map((job) => ({ ...job, maxProcessorSeconds: 0.5 }));
+  const limited = jobs(2).map((job) => ({ ...job, maxCpuSeconds: 0.5 }));
   await new WorkerPool({ workers: 1, program: costly, timeout: 200 }).run(limited, (result) => results.push(result));
-  expect(results.map(({ isOutOfProcessorTime }) => isOutOfProcessorTime)).toEqual([true, undefined]);
+  expect(results.map(({ isOutOfCpuTime }) => isOutOfCpuTime)).toEqual([true, undefined]);
 });
 
 test("a run can be stopped early, even during an endless seed", async () => {

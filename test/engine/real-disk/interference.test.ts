@@ -30,16 +30,16 @@ interface Interference {
 const remove = (path: string): void => fs.rmSync(path, { recursive: true });
 
 /** @param change gets each file of this kind, and the other database's file of the same kind and rank */
-function eachFile(kind: RegExp, change: (path: string, twin: string) => void): Interference["act"] {
+function eachFile(kind: RegExp, change: (path: string, baseline: string) => void): Interference["act"] {
   const pathsIn = (folder: string): string[] =>
     fs
       .readdirSync(folder)
       .filter((name) => kind.test(name))
       .map((name) => join(folder, name));
   return ({ own, other }) => {
-    const twins = pathsIn(other);
-    expect(twins).not.toEqual([]);
-    pathsIn(own).forEach((path, rank) => change(path, twins[rank % twins.length] as string));
+    const baselines = pathsIn(other);
+    expect(baselines).not.toEqual([]);
+    pathsIn(own).forEach((path, rank) => change(path, baselines[rank % baselines.length] as string));
   };
 }
 
@@ -70,7 +70,7 @@ const INTERFERENCES: readonly Interference[] = [
     { name: `${kind}: replaced by a copy`, act: eachFile(pattern, replaceByCopy) },
     {
       name: `${kind}: overwritten by the other's`,
-      act: eachFile(pattern, (path, twin) => fs.copyFileSync(twin, path)),
+      act: eachFile(pattern, (path, baseline) => fs.copyFileSync(baseline, path)),
     },
   ]),
 ];

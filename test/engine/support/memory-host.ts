@@ -32,7 +32,7 @@ export class MemoryHost implements LocalHost {
   readonly incarnation: number;
   readonly events: TraceEvent[] = [];
   readonly crashes: unknown[] = [];
-  /** Processor time used, in nanoseconds. */
+  /** CPU time used, in nanoseconds. */
   work = 0;
   private readonly mount: FileSystem;
   private now = 0;

@@ -117,7 +117,7 @@ describe("a choice", () => {
     expect(chooseDesign([SHARDED, RAFT].map(named), oneSeed).fitting[0]?.topology.id).toBe(design);
   });
 
-  test("prefers a failover by a person to a majority of two machines, which has none", () => {
+  test("prefers a failover by an operator to a majority of two machines, which has none", () => {
     const stuck = { machine: { down: 240 * MINUTE, assumed: 1 } };
     const { ids } = choose({ [RAFT]: stuck, [SEMI]: {} }, {}, { unstated: ["writesBackWithin", "minutesAYear"] });
     expect(ids).toEqual([SEMI, RAFT]);

@@ -52,7 +52,7 @@ describe("failures", () => {
   const failures = (valuesOf: (kind: FailureKind) => SeedValues) =>
     kinds.reduce((all, kind) => saved(kind, 12, () => valuesOf(kind), all), none);
 
-  test("add up to minutes in a year by how often each strikes", () => {
+  test("add up to minutes in a year by how often each hits", () => {
     const figure = figureOf(
       "minutes-a-year",
       single,

@@ -51,10 +51,10 @@ describe("of several jobs", () => {
   const cached = job("cached", { rw: "read" }, { read: did(6_000) });
   const deep = job("deep", { rw: "randread", ioengine: "io_uring", iodepth: "32" }, { read: did(900_000) });
   const point = job("point", { rw: "randread", ioengine: "psync", iodepth: "32" }, { read: did(120_000) });
-  const twin = job("twin", { rw: "randread" }, { read: did(100_000) });
+  const baseline = job("twin", { rw: "randread" }, { read: did(100_000) });
 
   test("small random reads without a queue count, and the slowest of them, in any order", () => {
-    const jobs = [scan, cached, deep, twin, point];
+    const jobs = [scan, cached, deep, baseline, point];
     for (const order of [jobs, jobs.toReversed()]) expect(disk(...order).read).toMatchObject({ job: "point" });
   });
 
@@ -75,7 +75,7 @@ describe("of several jobs", () => {
   });
 
   test("those of remote clients are read", () => {
-    const output = JSON.stringify({ client_stats: [twin, { jobname: "All clients", read: did(500_000) }] });
+    const output = JSON.stringify({ client_stats: [baseline, { jobname: "All clients", read: did(500_000) }] });
     expect(diskOfFio(output).read).toMatchObject({ job: "twin" });
   });
 });

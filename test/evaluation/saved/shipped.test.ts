@@ -38,7 +38,7 @@ test.each(STANDARD_NAMES)(
   },
 );
 
-test.each(["raft:local-reads", "sharded:as-written"])("the sketch %s has the usual seeds in one rack", (design) => {
+test.each(["raft:local-reads", "sharded:as-written"])("the sketch %s has the default seeds in one rack", (design) => {
   const [topology, rack] = [named(design), SHIPPED["one-rack"]];
   const wanted = seriesOf(topology, rack.system);
   expect(wanted.map((series) => seedsOf(rack, series).length)).toEqual(

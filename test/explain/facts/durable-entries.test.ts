@@ -46,9 +46,9 @@ test("a copy is synced with its segment, while the log is still creating the nex
 
 test("a copy is synced when its fsync completes, even if the node is paused", async () => {
   const work = (log: ReplicatedLog): Promise<void> => append(log, "v").then(() => log.sync());
-  const calm = await runLog(work);
-  const ready = calm.report.operations[0].invoked - 10 * MILLISECOND;
-  const at = calm.events("file-synced").at(-1).time - ready - 1000;
+  const faultFree = await runLog(work);
+  const ready = faultFree.report.operations[0].invoked - 10 * MILLISECOND;
+  const at = faultFree.events("file-synced").at(-1).time - ready - 1000;
   const on = { role: "primary", choice: 0 } as const;
   const run = await runLog(work, [{ at, lasts: 50 * MILLISECOND, duringWrite: false, on, fault: { kind: "pause" } }]);
   const { event } = run.events("file-synced").at(-1);

@@ -119,7 +119,7 @@ async function listTrimmedPlaces(seed: number) {
   const film = new Film(recording);
   const takeover = recording.records.findLast(({ data }) => data.kind === "became-primary");
   const { after } = recording.records.findLast(({ data }) => data.kind === "epoch-began").data;
-  const logs = recording.insides.stores.find(({ host }) => host === takeover.host).replicatedLogs;
+  const logs = recording.stateSamples.stores.find(({ host }) => host === takeover.host).replicatedLogs;
   return logs
     .filter(({ rank }) => rank > takeover.index)
     .flatMap(({ rank, value: { first } }) =>

@@ -36,7 +36,7 @@ test.each([
 test("the story of C8 is about a read that the partition made stale, and not about the run's first finding", async () => {
   const run = await traceCell("C8");
   const story = await tellHazard(run);
-  const lost = run.report.faults.at(-1).strike.from;
+  const lost = run.report.faults.at(-1).injection.from;
   expect(run.finding.time).toBeLessThan(lost);
   expect(story).toMatchObject({ harm: { harm: "stale-reads", allowed: false } });
   expect(story.steps.find(({ wrong }) => wrong).time).toBeGreaterThan(lost);

@@ -5,7 +5,7 @@ import { legendOf } from "../../../explain/story/words/legend.ts";
 import { notesOf } from "../../../explain/story/words/notes.ts";
 import { word } from "../../../explain/story/words/word.ts";
 import { render, say } from "../../../messages/render.ts";
-import { InsidesRecorder } from "../../../explain/facts/insides-recorder.ts";
+import { SampleRecorder } from "../../../explain/facts/sample-recorder.ts";
 import { StoryFilm } from "../../../explain/picture/story-film.ts";
 import { focusOf } from "../../../explain/picture/story-focus.ts";
 import type { Story } from "../../../explain/story/story.ts";
@@ -105,13 +105,19 @@ describe("the story of a user's design", () => {
     async () => {
       const { plan, story } = await storyOf("k00");
       const machines = { nodes: ["node-1", "node-2"], disks: [], clients: plan.clients.map(({ name }) => name) };
-      const trace = new InsidesRecorder(machines.nodes);
+      const trace = new SampleRecorder(machines.nodes);
       await runPlanOn(topology, plan, {
         drain: new NodeDrain(),
         trace,
         onStep: (inspect, now, _, event) => trace.sample(inspect, now, event),
       });
-      const run = { records: trace.records, insides: trace.insides, machines, states: [], hasUnrelatedLogs: true };
+      const run = {
+        records: trace.records,
+        stateSamples: trace.stateSamples,
+        machines,
+        states: [],
+        hasUnrelatedLogs: true,
+      };
       const { nodes } = new StoryFilm(run, focusOf(run, story)).at(story.steps[2].record);
       expect(nodes.map(({ copies }) => copies)).toMatchObject([[{ pair: { key: "log/2", value: "writer-2" } }], []]);
     },
@@ -162,8 +168,8 @@ test("a message that a partition has cut off is a step only after that partition
   expect(kindsIn(story).join()).toMatch(/fault-began.*message-dropped/);
   const run = toldRunOf({ topology: design, plan, report, trace }, { drain: new NodeDrain() });
   const finding = report.findings.find(({ kind }) => kind === "lost-write");
-  const calm = await tellFinding({ ...run, recursWith: () => Promise.resolve("same") }, finding, undefined, true);
-  expect(kindsIn(calm)).not.toContain("message-dropped");
+  const faultFree = await tellFinding({ ...run, recursWith: () => Promise.resolve("same") }, finding, undefined, true);
+  expect(kindsIn(faultFree)).not.toContain("message-dropped");
 });
 
 test("a client's lost message is not shown beside a partition that cuts only servers", { tags: ["slow"] }, async () => {

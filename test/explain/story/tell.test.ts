@@ -93,7 +93,7 @@ describe("a value that is wrong", () => {
 
   test("stayed with the former owner of a range", { tags: ["long"] }, async () => {
     const plan = withOwnTimeout(drawPlan(movingAccounts, "sharded:read-index+SR-1", 1));
-    // With balanced leaders, this seed takes another course, and its loss has another explanation.
+    // With balanced leaders, this seed takes another schedule, and its loss has another explanation.
     const settings = { ...plan.cluster.settings, balanceLeaders: false };
     const found = await told({ ...plan, cluster: { ...plan.cluster, settings } }, "wrong-total");
     expect(found.story.why).toMatchObject({ kind: "wrong-group", how: "copy-missing" });

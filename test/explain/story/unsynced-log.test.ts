@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { findCutLog } from "../../../explain/story/trails/unsynced-log.ts";
+import { findCutLog } from "../../../explain/story/chains/unsynced-log.ts";
 import { traceOf } from "../support/trace-of.ts";
 
 function findCut(sync: boolean, kept: number, kind = "power-loss") {
@@ -8,7 +8,7 @@ function findCut(sync: boolean, kept: number, kind = "power-loss") {
     ["node-1", "host-lost-power", {}],
     ["node-1", "log-opened", { entries: kept }],
   ]);
-  const fault = { planned: { fault: { kind } }, strike: { hosts: ["node-1"], from: records[1].time } };
+  const fault = { planned: { fault: { kind } }, injection: { hosts: ["node-1"], from: records[1].time } };
   return findCutLog({ trace: { records } } as never, [fault as never])?.fact;
 }
 

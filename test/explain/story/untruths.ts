@@ -1,4 +1,4 @@
-/** Checks the facts of a story against the records of its run. It shares no code with the trails that find them. */
+/** Checks the facts of a story against the records of its run. It shares no code with the causal chains that find them. */
 import { basename } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { StoryRecord } from "../../../explain/facts/events.ts";
@@ -60,10 +60,10 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   },
   "copies-lost": ({ hosts, how }, { run }) => {
     const kind = { power: "power-loss", wipe: "wipe", restore: "restore" }[how];
-    const strikes = run.report.faults.flatMap(({ planned, strike }) =>
-      planned.fault.kind === kind ? (strike ?? []) : [],
+    const injections = run.report.faults.flatMap(({ planned, injection }) =>
+      planned.fault.kind === kind ? (injection ?? []) : [],
     );
-    return kind === undefined || hosts.every((host) => strikes.some((strike) => strike.hosts.includes(host)));
+    return kind === undefined || hosts.every((host) => injections.some((injection) => injection.hosts.includes(host)));
   },
   "took-over": ({ host, leader }, { record }) =>
     record.host === host && (record.data.kind !== "epoch-began" || record.data.epoch === leader.epoch),
@@ -79,7 +79,7 @@ const CHECKS: { readonly [Kind in Fact["kind"]]?: (fact: FactOf<Kind>, place: Pl
   },
   "wrote-copy": ({ host, path }, { record }) => record.host === host && path.endsWith(basename(record.data.path)),
   fault: ({ lasted }, { record, run }) =>
-    lasted === undefined || run.report.faults.some(({ strike }) => strike?.to === record.time + lasted),
+    lasted === undefined || run.report.faults.some(({ injection }) => injection?.to === record.time + lasted),
   "file-gone": ({ host, how, file, gap }, { past }) => {
     const times = new Set(past.filter((each) => each.host === host).map(({ time }) => time));
     const unlinks = past.filter(({ data }) => data.kind === "file-unlinked" && data.path.endsWith(file));

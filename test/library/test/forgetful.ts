@@ -5,8 +5,8 @@ import type { Topology } from "../../../topologies/definition/topology.ts";
 const forgetful: Topology = {
   ...single,
   id: "forgetful",
-  connect(host, config, patience) {
-    const client = single.connect(host, config, patience);
+  connect(host, config, timeout) {
+    const client = single.connect(host, config, timeout);
     let writes = 0;
     return {
       execute: (operation, ...rest) =>

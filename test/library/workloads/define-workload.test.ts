@@ -215,7 +215,7 @@ describe("a mistake is named with its line, and the store is not blamed:", () =>
   });
 });
 
-test("a trusted judge blames the store even for a calm client", { tags: ["slow"] }, async () => {
+test("a trusted judge blames the store even for a fault-free client", { tags: ["slow"] }, async () => {
   const model = { initial: {}, step: () => ({ value: 1 }) };
   expect((await runSeed(designOf({ model, trusted: true }), "register", 1)).report.verdict).toBe("violated");
 });
@@ -293,7 +293,7 @@ function counterWorkload(increment: number) {
   });
 }
 
-test("if two nodes answer the calm client, a wrong model is named, and a lagging store is blamed", async () => {
+test("if two nodes answer the fault-free client, a wrong model is named, and a lagging store is blamed", async () => {
   const run = async (increment: number) => {
     const design = defineDesign({
       workload: counterWorkload(increment),

@@ -20,7 +20,7 @@ describe("a workload with more calls than faults are tried", () => {
   const few = { faults: "only", states: 10 } as const;
 
   test.each([12, 24])(
-    "has each call site struck, also one that a single save of %i uses",
+    "has each call site hit, also one that a single save of %i uses",
     { tags: ["slow"] },
     async (count) => {
       const write = (path: string, text: string) =>

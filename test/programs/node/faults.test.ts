@@ -97,7 +97,7 @@ test("a killed server does not answer a request that was under way", { tags: ["s
   });
 });
 
-test("a test can wait for a moment, and let a fault strike in the middle of a call", { tags: ["slow"] }, async () => {
+test("a test can wait for a moment, and let a fault hit in the middle of a call", { tags: ["slow"] }, async () => {
   const told: string[] = [];
   const { message } = await failureOf(
     valueIn(

@@ -164,12 +164,12 @@ test.for<[string, Story]>([
   ["called sim.record()", (sim) => void sim.sleep(HOUR).then(() => sim.record({ f: "read" }, () => 1))],
   ["called sim.check()", (sim) => void wait(9).then(() => sim.check("register"))],
   ["wrote to a:7", async () => void setTimeout((socket) => socket.write("x"), 9, await connected())],
-])("a test fails if its code has %s after its end: %#", async ([deed, story]) => {
+])("a test fails if its code has %s after its end: %#", async ([userAction, story]) => {
   const { message } = await failureOf(run(story));
   expect(message).toMatch(
     /^Seed 1 fails: the test has ended, but[^]*test\/programs\/node\/\S+\.ts:\d+[^]* test +returns\n/,
   );
-  expect(message).toContain(` ${deed} afterwards`);
+  expect(message).toContain(` ${userAction} afterwards`);
 });
 
 /** Returns the answer to a request whose timer of 5 s is never cleared. */

@@ -38,7 +38,7 @@ test.each([0, 1])("clients are served until the exit with status %i, and the res
   expect(result.verdict).toBe("holds");
   expect(result.writes.map(({ outcome }) => outcome)).toEqual(["ok", "ok", "ok"]);
   expect(listEnds(result)).toEqual(["host-stopped"]);
-  const { from, to } = result.faults[0].strike;
+  const { from, to } = result.faults[0].injection;
   expect((to - from) / MILLISECOND).toBeCloseTo(102, -1);
 });
 

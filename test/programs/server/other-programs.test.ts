@@ -81,13 +81,13 @@ test("a proxy passes the operations to a store on a node without a port", SLOW, 
   expect(writes.map(({ outcome, node }) => `${outcome} ${node}`)).toEqual(["ok proxy", "ok proxy", "ok proxy"]);
 });
 
-test("faults of a disk and of the primary strike the store behind a proxy", SLOW, async () => {
+test("faults of a disk and of the primary hit the store behind a proxy", SLOW, async () => {
   const { faults } = await run(proxiedStore(), [
     { ...fault(100, 10, { kind: "disk-stall" }), on: { role: "node", choice: 0 } },
     { ...fault(150, 10, { kind: "pause" }), on: { role: "primary", choice: 0 } },
     { ...fault(200, 10, { kind: "pause" }), on: { role: "application", choice: 0 } },
   ]);
-  expect(faults.map(({ strike }) => strike?.hosts)).toEqual([["db"], ["db"], ["proxy"]]);
+  expect(faults.map(({ injection }) => injection?.hosts)).toEqual([["db"], ["db"], ["proxy"]]);
 });
 
 test("a crash names the program of its node", SLOW, async () => {

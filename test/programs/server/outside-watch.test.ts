@@ -55,9 +55,9 @@ test("an access log on the disk does not make the data outside count as stored",
 test("one run that reads its data from a given file leaves all runs without a test of durability", async () => {
   const save = 'fs.appendFileSync("/etc/log", line); fs.fsyncSync(fs.openSync("/data/audit", "a")); answer();';
   const design = designOf(storeIn("/etc", { save }), { files: { "/etc/log": "" } });
-  const [calm, restarted] = [await run(design), await run(design, RESTART)];
-  expect(gapsOf({ faults: [], tested: calm.tested })).toEqual([]);
-  const tested = addTested(calm.tested, restarted.tested);
+  const [faultFree, restarted] = [await run(design), await run(design, RESTART)];
+  expect(gapsOf({ faults: [], tested: faultFree.tested })).toEqual([]);
+  const tested = addTested(faultFree.tested, restarted.tested);
   expect(gapsOf({ faults: [], tested })).toEqual([{ kind: "outside-disk", folders: ["/etc"] }]);
   expect(tested.promises.filter(({ property }) => property === "durable")).toMatchObject([
     { status: "not-stored", runs: 2 },

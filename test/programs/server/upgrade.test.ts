@@ -11,8 +11,8 @@ import { findShown } from "../../../runs/plans/case.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { conclusionOf } from "../../../runs/results/gaps.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
-import { strike } from "../../../scenarios/schedules/schedule.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
+import { inject } from "../../../scenarios/schedules/schedule.ts";
 import { ADAPTER, run, storeSource } from "../node/hosted/support.ts";
 import { folderWith } from "../node/support/programs.ts";
 
@@ -34,7 +34,7 @@ function designOf(newSource: string, options: Partial<ServerOptions> = {}, oldSo
 
 /** Times are milliseconds, and the writes come at 10, 20 and 30. */
 function step(kind: Fault["kind"], at: number, node = 0): PlannedFault {
-  return strike(at * MILLISECOND, 20 * MILLISECOND, { role: "node", choice: node }, { kind } as Fault);
+  return inject(at * MILLISECOND, 20 * MILLISECOND, { role: "node", choice: node }, { kind } as Fault);
 }
 
 async function runFromOld(design: ReturnType<typeof designOf>, faults: readonly PlannedFault[]) {
@@ -89,7 +89,7 @@ test("the operator waits until every node serves, and spares a node that has its
     [0, 0, 1].map((node) => step("upgrade", 100, node)),
   );
   expect(fates).toEqual(["fired", "vain", "fired"]);
-  expect(faults[2].strike.from).toBeGreaterThan(faults[0].strike.to + 50 * MILLISECOND);
+  expect(faults[2].injection.from).toBeGreaterThan(faults[0].injection.to + 50 * MILLISECOND);
 });
 
 test("a step that the fault model never allows is withheld", async () => {
@@ -120,12 +120,12 @@ test("a restart in the rollout waits until the upgraded node serves, and the nex
   const design = designOf(storeSource(), { nodes: 2, clients: ["n0"] });
   const restart = { ...step("kill", 101, 1), inRollout: true };
   const { faults, events } = await runFromOld(design, [step("upgrade", 100, 1), restart, step("upgrade", 102)]);
-  expect(faults[1].strike.from).toBeGreaterThan(faults[0].strike.to);
-  expect(faults[2].strike.from).toBeGreaterThan(faults[1].strike.to);
+  expect(faults[1].injection.from).toBeGreaterThan(faults[0].injection.to);
+  expect(faults[2].injection.from).toBeGreaterThan(faults[1].injection.to);
   expect(events.filter(({ kind }) => kind === "node-ready")).toHaveLength(5);
 });
 
-test("a run is undecided if its upgrade has not happened, although another fault has struck", async () => {
+test("a run is undecided if its upgrade has not happened, although another fault has hit", async () => {
   const result = await runFromOld(designOf(storeSource()), [step("kill", 100), step("upgrade", 60_000)]);
   expect(result.fates).toEqual(["fired", "not-due"]);
   expect(conclusionOf(result)).toMatchObject({ verdict: "unknown", gaps: [{ class: "upgrade" }] });
@@ -143,7 +143,7 @@ test("a server without a disk is not restarted for an upgrade, and its hunt says
   const design = designOf(storeSource(), { disk: "none" });
   expect((await runFromOld(design, [step("upgrade", 100)])).fates).toEqual(["withheld"]);
   const topology = checkedTopology("store", design);
-  const { untried } = huntSchedule(topology, await surveyDesign(topology, thisThread));
+  const { untried } = huntSchedule(topology, await profileDesign(topology, thisThread));
   expect(untried).toContainEqual({ scenario: "rolling-upgrade", reason: "beyond-model" });
 });
 
@@ -155,7 +155,7 @@ test("every third run of a hunt is an upgrade, and these find a new build that i
   const faultModel = { within: new Map([["kill", "any"]] as const) };
   const careless = checkedTopology("store", designOf(storeSource(), { faultModel }, old));
   const careful = checkedTopology("store", designOf(storeSource({ start: loadsSnapshot }), { faultModel }, old));
-  const { runAt } = huntSchedule(careless, await surveyDesign(careless, thisThread));
+  const { runAt } = huntSchedule(careless, await profileDesign(careless, thisThread));
   const turns = Array.from({ length: 30 }, (_, index) => runAt(index, 1));
   const upgrades = turns.filter(({ scenario }) => scenario.name === "rolling-upgrade");
   expect(upgrades).toHaveLength(10);

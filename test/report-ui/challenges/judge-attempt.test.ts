@@ -123,7 +123,7 @@ test("a deposed Raft leader that still believes it leads wins, with the words th
   expect(rulings.at(-1)?.ids.at(-1)).toBe("challenge-raft-allows");
 });
 
-test("on Raft, what struck the primary strikes the leader, and the write is not lost", slow, async () => {
+test("on Raft, what hit the primary hits the leader, and the write is not lost", slow, async () => {
   const { firstLeader } = await judged("lose-write", newSession(RAFT));
   const session = onRaft(solved("lose-write", "wal-stream:async"), "node-1", firstLeader);
   expect(session.acts.map(({ kind }) => kind)).toEqual(["isolate", "write", "off"]);

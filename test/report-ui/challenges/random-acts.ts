@@ -1,5 +1,12 @@
 import { MILLISECOND } from "../../../host/time.ts";
-import { hasAction, KEYS, serversOf, newSession, type Act, type Deed } from "../../../report-ui/playground/session.ts";
+import {
+  hasAction,
+  KEYS,
+  serversOf,
+  newSession,
+  type Act,
+  type UserAction,
+} from "../../../report-ui/playground/session.ts";
 
 const ACTIONS = ["promote", "promote-anyway", "transfer-leader", "move-shard", "flush", "compact"];
 const PAUSES = [5, 100, 300, 700, 1_500, 3_500];
@@ -15,18 +22,21 @@ export function randomActs(design: string, size: number, below: (limit: number) 
   const actions = ACTIONS.filter((action) => hasAction(session, action));
   const pick = <Item>(items: readonly Item[]): Item => items[below(items.length)] as Item;
   const key = (): string => (below(4) === 0 ? pick(KEYS) : KEYS[0]);
-  const deeds = (): Deed[] => {
+  const userActions = (): UserAction[] => {
     const [host, other, node] = [pick(all), pick(all), pick(nodes)];
     return [
-      ...[1, 2, 3].map((): Deed => ({ kind: "write", key: key() })),
+      ...[1, 2, 3].map((): UserAction => ({ kind: "write", key: key() })),
       { kind: "read", key: key() },
-      ...[node, pick(nodes)].map((from): Deed => ({ kind: "read", key: key(), from })),
+      ...[node, pick(nodes)].map((from): UserAction => ({ kind: "read", key: key(), from })),
       ...(["off", "on", "isolate", "isolate", "rejoin"] as const).map((kind) => ({ kind, host })),
       ...(host === other ? [] : [{ kind: "cut", host, other } as const]),
-      ...actions.map((action): Deed => ({ kind: "operate", host: node, action })),
+      ...actions.map((action): UserAction => ({ kind: "operate", host: node, action })),
       { kind: pick(["repair", "repair", "busy"] as const) },
     ];
   };
   let at = 0;
-  return Array.from({ length: 6 + below(12) }, () => ({ ...pick(deeds()), at: (at += pick(PAUSES) * MILLISECOND) }));
+  return Array.from({ length: 6 + below(12) }, () => ({
+    ...pick(userActions()),
+    at: (at += pick(PAUSES) * MILLISECOND),
+  }));
 }

@@ -13,7 +13,7 @@ import {
   serversOf,
   topologyOf,
   untilAfter,
-  type Deed,
+  type UserAction,
   type Session,
 } from "../../../report-ui/playground/session.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
@@ -23,12 +23,12 @@ import { RetainedTrace, type TraceRecord } from "../../../sim/trace.ts";
 
 const drain = new NodeDrain();
 
-function drawDeed(random: RandomStream, session: Session): Deed {
+function drawUserAction(random: RandomStream, session: Session): UserAction {
   const pick = <T>(items: readonly T[]): T => items[random.below(items.length)] as T;
   const { nodes, all } = serversOf(session);
   const [key, host, node] = [pick(KEYS), pick(all), pick(nodes)];
   const others = all.filter((other) => other !== host);
-  return pick<Deed>([
+  return pick<UserAction>([
     { kind: "write", key },
     { kind: "write", key },
     { kind: "read", key },
@@ -38,10 +38,10 @@ function drawDeed(random: RandomStream, session: Session): Deed {
     { kind: pick(["repair", "repair", "busy", "quiet"]) },
     { kind: "operate", host: node, action: pick(["flush", "compact"]) },
     { kind: "drop", host, packet: 1 + random.below(2_000) },
-    ...others.slice(0, 1).map((other): Deed => ({ kind: pick(["cut", "heal"]), host, other })),
+    ...others.slice(0, 1).map((other): UserAction => ({ kind: pick(["cut", "heal"]), host, other })),
     ...topologyOf(session)
       .actions.filter(({ name }) => ["promote", "transfer-leader", "move-shard"].includes(name))
-      .map(({ name }): Deed => ({ kind: "operate", host: node, action: name })),
+      .map(({ name }): UserAction => ({ kind: "operate", host: node, action: name })),
   ]);
 }
 
@@ -68,9 +68,9 @@ class Watcher {
     this.records = this.records.concat(this.last.news.records);
   }
 
-  act(deed: Deed): Promise<void> {
+  act(userAction: UserAction): Promise<void> {
     const at = this.reached + 1;
-    this.session = { ...this.session, acts: [...this.session.acts, { ...deed, at }] };
+    this.session = { ...this.session, acts: [...this.session.acts, { ...userAction, at }] };
     return this.runTo(at);
   }
 
@@ -99,7 +99,7 @@ test.each(Object.values(MODES).flat())(
       // A short stretch ends in the middle of what the last act has caused.
       const maxRecords = random.below(2) === 0 ? 1 + random.below(20) : undefined;
       await watcher.runTo(watcher.reached + random.below(600 * MILLISECOND), maxRecords);
-      await watcher.act(drawDeed(random, watcher.session));
+      await watcher.act(drawUserAction(random, watcher.session));
     }
     await watcher.runTo(watcher.reached + SECOND);
     expect(watcher.runs).toBe(1);

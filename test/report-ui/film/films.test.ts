@@ -189,19 +189,19 @@ function expectAgreement(frame: Frame, records: readonly TraceRecord[]): void {
     const node = frame.nodes.find(({ host }) => host === frame.request?.node);
     if (outcome === "ok" && frame.request.kind === "read") expect(node?.value).toBe(frame.request.value);
   }
-  const isStruck = (host: string, ...faults: string[]): boolean => {
+  const isAffected = (host: string, ...faults: string[]): boolean => {
     const own = records.filter((record) => record.host === host && faults.includes(String(record.data["fault"])));
     return own.at(-1)?.data.kind === "fault-began";
   };
   for (const { host, state } of frame.nodes) {
     expect([host, state === "off", state === "paused"]).toEqual([
       host,
-      isStruck(host, "power-loss", "wipe"),
-      isStruck(host, "suspend"),
+      isAffected(host, "power-loss", "wipe"),
+      isAffected(host, "suspend"),
     ]);
   }
   for (const { host, isDestroyed, tables } of frame.disks) {
-    expect(isDestroyed).toBe(isStruck(host, "wipe"));
+    expect(isDestroyed).toBe(isAffected(host, "wipe"));
     for (const { table, state } of tables) {
       const ofFile = records.filter(
         (record) => record.host === host && String(record.data["path"]).endsWith(`0${table}.sst`),

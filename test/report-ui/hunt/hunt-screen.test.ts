@@ -111,7 +111,7 @@ test("an older report, which does not say what its findings break, ticks no prom
   expect(readSigns(["durable", "progress"], undefined)).toBe("??");
 });
 
-test("all that was not tested comes with its remedy, and a fault that struck is not among it", () => {
+test("all that was not tested comes with its remedy, and a fault that hit is not among it", () => {
   const tested: Tested = {
     ...NOTHING_TESTED,
     promises: [{ property: "reads-whole", status: "no-occasion", runs: 1 }],
@@ -137,7 +137,7 @@ test("after a finding, the remedy for what was not reached is a repair, and not 
   expect(text).not.toContain(say("en", "hunt-gap-remedy-promises"));
 });
 
-test("a checklist whose survey is partial says that further items are not counted", () => {
+test("a checklist whose profile is partial says that further items are not counted", () => {
   const whole = { kinds: [{ kind: single.scenario, tried: 1, passed: 1, failed: 0, notReached: 4 }], runsNeeded: 5 };
   const show = (checklist: object): string => read(huntOf([holding(1)], { checklist }), ".hunt-checklist").join();
   const partial = show({ ...whole, isPartial: true });

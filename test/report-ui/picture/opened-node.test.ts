@@ -58,9 +58,10 @@ test("a write that a power loss takes is in the page cache only until the restar
   // A power loss may also spare what was not synced.
   let scenes: Scene[] = [];
   for (let seed = 1; seed < 20 && !scenes.some(isIn("lost")); seed++) {
-    const calm = await scenesOf([write], seed);
-    const invoked = calm.find(({ clients }) => clients.some(({ operation }) => operation !== undefined))?.time ?? 0;
-    const off: Act = { kind: "off", host, at: at + (calm.find(isIn("unsynced"))?.time ?? 0) - invoked + 10_000 };
+    const faultFree = await scenesOf([write], seed);
+    const invoked =
+      faultFree.find(({ clients }) => clients.some(({ operation }) => operation !== undefined))?.time ?? 0;
+    const off: Act = { kind: "off", host, at: at + (faultFree.find(isIn("unsynced"))?.time ?? 0) - invoked + 10_000 };
     scenes = await scenesOf(
       [write, off, { kind: "on", host, at: SECOND }, { kind: "read", key: "x", at: 2 * SECOND }],
       seed,

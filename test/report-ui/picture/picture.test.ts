@@ -11,7 +11,7 @@ import {
   serversOf,
   topologyOf,
   type Act,
-  type Deed,
+  type UserAction,
   type Session,
 } from "../../../report-ui/playground/session.ts";
 import { Film } from "../../../explain/picture/film.ts";
@@ -47,7 +47,7 @@ function playsOn(design: string, acts: number): fc.Arbitrary<Play> {
     ];
     const kind = <Kind extends string>(...kinds: Kind[]): fc.Arbitrary<Kind> => fc.constantFrom(...kinds);
     const actions = topologyOf(empty).actions.filter(({ name }) => /^(promote|transfer|move)/.test(name));
-    const deed = fc.oneof<fc.WeightedArbitrary<Deed>[]>(
+    const userAction = fc.oneof<fc.WeightedArbitrary<UserAction>[]>(
       { weight: 8, arbitrary: fc.record({ kind: kind("write"), key }) },
       { weight: 2, arbitrary: fc.record({ kind: kind("read"), key, from: node }, { requiredKeys: ["kind", "key"] }) },
       { weight: 5, arbitrary: fc.record({ kind: kind("off", "on", "isolate", "rejoin"), host }) },
@@ -74,7 +74,7 @@ function playsOn(design: string, acts: number): fc.Arbitrary<Play> {
         fc.record({ kind: kind("kill") }),
       ),
     });
-    const steps = fc.array(fc.tuple(wait, deed), { minLength: acts, maxLength: acts });
+    const steps = fc.array(fc.tuple(wait, userAction), { minLength: acts, maxLength: acts });
     return fc.tuple(steps, fc.array(fault, { minLength: 1, maxLength: 2 })).map(([drawn, faults]) => {
       let at = 0;
       const done = drawn.map(([pause, each]): Act => ({ ...each, at: (at += pause) }));
@@ -190,15 +190,15 @@ test(
   "a leader that is cut off with a write in its log is drawn truly, until the entry has been replaced",
   { tags: ["long"] },
   async () => {
-    const deeds: Deed[] = [
+    const userActions: UserAction[] = [
       { kind: "write", key: "x" },
       { kind: "isolate", host: await firstLeader() },
       { kind: "write", key: "x" },
       { kind: "read", key: "y" },
       { kind: "repair" },
     ];
-    const acts = deeds.map((deed, place): Act => ({
-      ...deed,
+    const acts = userActions.map((userAction, place): Act => ({
+      ...userAction,
       at: ([100, 200, 210, 1_500, 2_000][place] ?? 0) * MILLISECOND,
     }));
     const watched = await played({ session: { ...THREE_OF_RAFT, acts, until: 2_500 * MILLISECOND }, faults: [] });

@@ -45,7 +45,7 @@ test(
   { tags: ["slow"] },
   async () => {
     const run = await recorded("failover", "wal-stream:async", 1);
-    const scene = new Film({ ...run, insides: { ...run.insides, stores: [] } }).at(run.records.length - 1);
+    const scene = new Film({ ...run, stateSamples: { ...run.stateSamples, stores: [] } }).at(run.records.length - 1);
     const texts = staged(scene, 900)
       .cards.find(({ id }) => id === "node-1")
       ?.shapes.map(({ text }) => text);

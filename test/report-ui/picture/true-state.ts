@@ -1,7 +1,7 @@
 /** Runs a plan, and notes after its steps what the simulator and the nodes themselves say. Nothing here reads the recording. */
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { StateRecorder } from "../../../explain/facts/state-recorder.ts";
-import { InsidesRecorder } from "../../../explain/facts/insides-recorder.ts";
+import { SampleRecorder } from "../../../explain/facts/sample-recorder.ts";
 import type { PicturedRun } from "../../../explain/picture/run-index.ts";
 import { NewsReader, type RunNews } from "../../../explain/picture/run-news.ts";
 import { clientsOf, disksOf, lanesOf } from "../../../runs/plans/machine-names.ts";
@@ -69,10 +69,10 @@ export async function watch(plan: Plan, until: number): Promise<WatchedRun> {
   const disks = disksOf(topology, plan);
   const nodes = lanesOf(topology, plan).filter((name) => !disks.includes(name));
   const machines = { nodes, disks, clients: clientsOf(plan) };
-  const trace = new InsidesRecorder([...nodes, ...disks, ...machines.clients]);
-  const { records, insides } = trace;
+  const trace = new SampleRecorder([...nodes, ...disks, ...machines.clients]);
+  const { records, stateSamples } = trace;
   const recorder = new StateRecorder(records, nodes);
-  const run = { records, insides, machines, states: recorder.states };
+  const run = { records, stateSamples, machines, states: recorder.states };
   const reader = new NewsReader(run);
   const world = buildWorld(topology, plan, { trace });
   const { kernel } = world.simulation;

@@ -17,7 +17,7 @@ import {
   PAID,
   PAYMENTS,
   serversOf,
-  type Deed,
+  type UserAction,
   type Session,
 } from "../../../report-ui/playground/session.ts";
 import { judged } from "../challenges/attempts.ts";
@@ -43,10 +43,10 @@ function start(session: Session) {
     await expect.poll(() => !live.isBehind.value && counts.open === 0, { interval: 1 }).toBe(true);
     return live.take.value as Take;
   };
-  /** Does each deed, and lets the cluster run for some time after it. */
-  const play = (deeds: readonly Deed[], pause: number): Promise<Take> => {
-    for (const deed of deeds) {
-      live.act(deed);
+  /** Does each action, and lets the cluster run for some time after it. */
+  const play = (userActions: readonly UserAction[], pause: number): Promise<Take> => {
+    for (const userAction of userActions) {
+      live.act(userAction);
       live.skip(pause);
     }
     return settled();
@@ -54,7 +54,7 @@ function start(session: Session) {
   return { live, counts, settled, play };
 }
 
-const WRITE: Deed = { kind: "write", key: "x" };
+const WRITE: UserAction = { kind: "write", key: "x" };
 
 test("the cluster plays on in one run, never faster than the clock, and without a client of its own", async () => {
   const { live, counts, settled } = start(newSession("single"));
@@ -99,7 +99,7 @@ test("the listed steps make a replica's read fail even if no time passes between
 test("a fault does not wait for a request, and a request waits at most a second for one that gets no answer", async () => {
   const { live, settled } = start(newSession("single"));
   await settled();
-  for (const deed of [WRITE, { kind: "suspend", host: "primary" }, WRITE, WRITE] as const) live.act(deed);
+  for (const userAction of [WRITE, { kind: "suspend", host: "primary" }, WRITE, WRITE] as const) live.act(userAction);
   await settled();
   const times = live.acts.value.map(({ at }) => at);
   expect(times.slice(1).map((at, place) => at - (times[place] ?? 0))).toEqual([1, 1, SECOND + 1]);
@@ -202,7 +202,7 @@ test.each(Object.values(MODES).map(([design]) => design))(
   async (design) => {
     const session = newSession(design);
     const { nodes } = serversOf(session);
-    const reads = nodes.map((from): Deed => ({ kind: "read", key: "x", from }));
+    const reads = nodes.map((from): UserAction => ({ kind: "read", key: "x", from }));
     const { play } = start(session);
     await play([WRITE], 2 * SECOND);
     await play(reads, 100 * MILLISECOND);
@@ -225,7 +225,9 @@ test.for([
 ])("on %s, the first read after a failover is answered", async (design) => {
   const session = newSession(design);
   const [host = "", next = ""] = serversOf(session).nodes;
-  const failover: Deed[] = hasAction(session, "promote") ? [{ kind: "operate", host: next, action: "promote" }] : [];
+  const failover: UserAction[] = hasAction(session, "promote")
+    ? [{ kind: "operate", host: next, action: "promote" }]
+    : [];
   const { play } = start(session);
   await play([WRITE, { kind: "off", host }], 2 * SECOND);
   // A supervised primary serves only once the lease of the former one has run out.
@@ -249,7 +251,7 @@ test.for(Object.values(MODES).flat())(
 );
 
 test("a flush is refused by a node that only reads or is down, and ends with a power loss", async () => {
-  const flush = (host: string): Deed => ({ kind: "operate", host, action: "flush" });
+  const flush = (host: string): UserAction => ({ kind: "operate", host, action: "flush" });
   const { play } = start(newSession("shared-disk:as-written"));
   await play([WRITE, flush("replica-1")], SECOND);
   await play([flush("primary")], MILLISECOND);

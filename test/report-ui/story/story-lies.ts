@@ -1,4 +1,4 @@
-/** Compares what is drawn at the steps of a story with the trace and the history, never with the recorded insides. */
+/** Compares what is drawn at the steps of a story with the trace and the history, never with the recorded state samples. */
 import { locateTarget } from "../../../report-ui/picture/marks.ts";
 import { networkOf, type Link } from "../../../report-ui/picture/network.ts";
 import type { Card } from "../../../report-ui/picture/shapes.ts";

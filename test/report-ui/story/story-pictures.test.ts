@@ -195,6 +195,6 @@ test(
 
 test("a picture that misses the cut links is noticed", LONG, async () => {
   const { run, story, healedAt } = await filmed(planOf("primary-partition", "raft:read-index", 1));
-  const uncut = { ...run, insides: { ...run.insides, cuts: [] } };
+  const uncut = { ...run, stateSamples: { ...run.stateSamples, cuts: [] } };
   expect([...liesOfStory(uncut, story, healedAt)]).toContainEqual(expect.stringContaining("is drawn wrongly"));
 });

@@ -39,7 +39,7 @@ test("a flaw that the chosen design has too is not the reason against a simpler 
   expect(rivalOf(choice)?.flaw.need).toBe("writesBackWithin");
 });
 
-test("lost writes and the wait for a person are the risk, and a doubt comes after them", () => {
+test("lost writes and the wait for an operator are the risk, and a doubt comes after them", () => {
   const needs = { lostTime: MINUTE, writesBackWithin: 60 * MINUTE, minutesAYear: 530, writeP99: 10 * MILLISECOND };
   const { headline, risk, details } = answerFor(needing(needs, SHIPPED["three-regions"]));
   const both = { one: say("en", "risk-loss-unbounded"), other: say("en", "risk-outage-person", { time: "15 min" }) };

@@ -40,7 +40,7 @@ test("the backup's pick says that its loss is bounded only while it can upload",
   expect(pickText(picks[0], "en").loss).toBe(say("en", "pick-bounded-loss-unless-delayed", { time: "3 s" }));
 });
 
-test("a pick says that losing the standby stops writes only if its runs had to wait for a person", () => {
+test("a pick says that losing the standby stops writes only if its runs had to wait for an operator", () => {
   expect(picks.map((pick) => pickText(pick, "en").replicaOutage)).toEqual([
     undefined,
     say("en", "pick-needs-standby"),

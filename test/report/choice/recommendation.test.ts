@@ -20,7 +20,7 @@ test("an RTO that only our timeout puts beyond the need names that setting", { t
   expect(remedyText(remedy, "en")).toMatch(saying("remedy-timeout", { timeout: "timeouts.detection" }));
 });
 
-test("a person who can only wait for the repair is no failover", () => {
+test("an operator who can only wait for the repair is no failover", () => {
   const failoverOf = (machine: Changes["machine"]): string => {
     const { fitting, others } = chooseDesign([named("wal-stream:semi")], measured({ "wal-stream:semi": { machine } }));
     return [...fitting, ...others][0].guarantees.failover;

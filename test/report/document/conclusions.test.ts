@@ -34,11 +34,11 @@ test.each(CONCLUSIONS)(
       searchEvents: 0,
     });
     const isCutOff = report.faults.some(
-      ({ planned, strike }) =>
+      ({ planned, injection }) =>
         planned.fault.kind === "partition" &&
-        strike?.hosts.includes(finding.host) === true &&
-        strike.from < finding.time &&
-        finding.time < strike.to,
+        injection?.hosts.includes(finding.host) === true &&
+        injection.from < finding.time &&
+        finding.time < injection.to,
     );
     expect({ cause: story?.cause, faults: plan.faults.length, isCutOff }).toMatchObject(SAID[id]);
   },

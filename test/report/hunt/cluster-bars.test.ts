@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { EventRow } from "../../../explain/timeline/sequence.ts";
 import type { TraceEvent } from "../../../host/trace.ts";
-import { listReignBars, listSides } from "../../../report/hunt/cluster-bars.ts";
+import { listLeadershipBars, listSides } from "../../../report/hunt/cluster-bars.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import type { PartitionShape } from "../../../runs/faults/network-faults.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
@@ -26,7 +26,7 @@ test("each epoch has a bar, but not a role that a server names without its epoch
     [4, "n1", begins(2)],
     [5, "n0", REPORT],
   ]);
-  expect(listReignBars(records, rows)).toMatchObject([
+  expect(listLeadershipBars(records, rows)).toMatchObject([
     { host: "n0", epoch: 1, start: 2, end: 6 },
     { host: "n1", epoch: 2, start: 5, end: 6.5 },
   ]);
@@ -43,7 +43,7 @@ test.each<[PartitionShape, string[], string[][]]>([
   ]);
   const fault = {
     planned: { fault: { kind: "partition", shape } },
-    strike: { hosts, from: 1, to: 5 },
+    injection: { hosts, from: 1, to: 5 },
   } as unknown as FaultReport;
   const machines = { nodes: ["n0", "n1", "n2", "n3", "n4"], disks: [], clients: ["client"] };
   expect(listSides(records, rows, machines, [fault])).toMatchObject(

@@ -55,8 +55,8 @@ describe("nodes that promise to converge", () => {
   });
 
   test("violate the promise if they hold different data at the same position", async () => {
-    const twins = surveyed(() => [holding(2, "one"), holding(2, "other")]);
-    const both = { ...twins, cores: () => [["primary", "primary"]] };
+    const baselines = surveyed(() => [holding(2, "one"), holding(2, "other")]);
+    const both = { ...baselines, cores: () => [["primary", "primary"]] };
     const { findings } = await runOn(both, plan);
     expect(findings).toMatchObject([{ kind: "divergence", message: { params: { epoch: 1, place: 2 } } }]);
   });
@@ -132,7 +132,7 @@ test("changes that a running node has not received yet are not lost", async () =
   expect({ verdict, surveys }).toEqual({ verdict: "holds", surveys: 5 });
 });
 
-describe("the person on call", () => {
+describe("the operator on call", () => {
   test("starts when the cluster is ready, on a machine of their own, and is still there after the healing", async () => {
     const events: string[] = [];
     const topology = scripted(registers, {

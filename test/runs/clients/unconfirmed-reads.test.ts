@@ -7,7 +7,7 @@ import { planOf, runOn, write } from "../support/scripted.ts";
 
 /** The leader of two nodes is cut off, and then loses its disk, so that no leader can be elected. */
 function losingQuorum(cutAt: Duration): Plan {
-  const striking = (at: Duration, lasts: Duration, fault: PlannedFault["fault"]): PlannedFault => {
+  const injecting = (at: Duration, lasts: Duration, fault: PlannedFault["fault"]): PlannedFault => {
     return { at, lasts, fault, duringWrite: false, on: { role: "primary", choice: 0 } };
   };
   const steps = Array.from({ length: 12 }, (_, at) => {
@@ -18,8 +18,8 @@ function losingQuorum(cutAt: Duration): Plan {
     disks: { local: "nvme", shared: "network" },
     network: "region",
     faults: [
-      striking(cutAt, 101 * MILLISECOND, { kind: "partition", shape: "from-nodes" }),
-      striking(cutAt + 100 * MILLISECOND, 900 * SECOND, { kind: "wipe" }),
+      injecting(cutAt, 101 * MILLISECOND, { kind: "partition", shape: "from-nodes" }),
+      injecting(cutAt + 100 * MILLISECOND, 900 * SECOND, { kind: "wipe" }),
     ],
     unbounded: true,
     healing: { after: 5 * SECOND, core: 0 },

@@ -8,7 +8,7 @@ import { modesOf } from "../../../runs/suite.ts";
 import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
 import { fitScenario } from "../../../scenarios/fitted.ts";
 import { suites } from "../../../scenarios/suites/suites.ts";
-import { surveyDesign, type DesignSurvey } from "../../../scenarios/survey/design-survey.ts";
+import { profileDesign, type DesignProfile } from "../../../scenarios/profile/design-profile.ts";
 
 const MAX_SEEDS = 30;
 const OF_DATA = ["linearizable", "durable"];
@@ -19,13 +19,13 @@ const modes = modesOf(suites.get("ci"), scenarios)
   .filter(({ topology }) => topologyNamed(topology).promises.some(({ property }) => OF_DATA.includes(property)))
   .filter((mode, _, all) => all.find(({ scenario }) => scenario === mode.scenario) === mode);
 
-const surveys = new Map<string, Promise<DesignSurvey>>();
+const surveys = new Map<string, Promise<DesignProfile>>();
 
 test.for(modes.map((mode) => [mode.scenario.name, mode.topology, mode.scenario] as const))(
   "%s catches its positive controls on %s",
   async ([, id, scenario]) => {
     const design = topologyNamed(id);
-    const survey = () => surveys.get(id) ?? surveys.set(id, surveyDesign(design, thisThread)).get(id);
+    const survey = () => surveys.get(id) ?? surveys.set(id, profileDesign(design, thisThread)).get(id);
     const seeds = new SeedTest(await fitScenario(scenario, design, survey), id, design, []);
     const isOpen = () => findOpenRows(seeds.tested?.ledger).length > 0;
     for (let seed = 1; seed === 1 || (seed <= MAX_SEEDS && isOpen()); seed++) await seeds.run(seed);

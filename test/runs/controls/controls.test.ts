@@ -21,7 +21,7 @@ const planWith =
 const afterPause = (fault: object, more = {}) => planWith({ faults: [PAUSE, fault], ...more });
 const COMPLETE = { cluster: { replicas: 0 }, disks: { local: "ssd" }, network: "rack", mount: {}, limit: 300 * SECOND };
 
-describe("a test that can see the flaw fails, and passes the correct twin", () => {
+describe("a test that can see the flaw fails, and passes the correct baseline", () => {
   test.for([
     ["a power loss", "unsynced", planWith({ faults: [powerLoss()] })],
     ["a plan that states all its fields", "unsynced", planWith({ ...COMPLETE, faults: [powerLoss()] })],

@@ -1,5 +1,5 @@
 // @module-tag slow
-/** Draws tests as users might write them, careless ones too, for three broken stores and their correct twin. */
+/** Draws tests as users might write them, careless ones too, for three broken stores and their correct baseline. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
@@ -60,14 +60,14 @@ const COULD_SEE: Record<Flaw, (report: RunReport) => boolean> = {
   /** A write from before a power loss was read after it. */
   unsynced: ({ operations, faults }) =>
     faults.some(
-      ({ planned, strike }) =>
+      ({ planned, injection }) =>
         ["power-loss", "kill"].includes(planned.fault.kind) &&
-        strike !== undefined &&
+        injection !== undefined &&
         operations.some(
           (write) =>
             isWrite(write) &&
-            write.completed < strike.to &&
-            operations.some((read) => read.completed > strike.from && returns(write)(read)),
+            write.completed < injection.to &&
+            operations.some((read) => read.completed > injection.from && returns(write)(read)),
         ),
     ),
   /** A client read a key after a write of it had been acknowledged. */

@@ -4,7 +4,7 @@ import { openLedger } from "../../../loading/open-ledger.ts";
 import { SeedTest } from "../../../library/test/seed-test.ts";
 import { designNamed, registered, scenarioOf } from "../../../loading/subjects.ts";
 import type { RunReport } from "../../../runs/run.ts";
-import { fitWithoutSurvey } from "../../../scenarios/fitted.ts";
+import { fitWithoutProfile } from "../../../scenarios/fitted.ts";
 import { defineDesign, Mutex, onLocalDisks, openLog, type Design } from "../../../topologies/index.ts";
 
 /**
@@ -45,7 +45,7 @@ type Plan = NonNullable<ScenarioFile["plan"]>;
 export async function testPlan(plan: Plan, given: Design | string, seeds = 4) {
   const id = registered(given);
   const [scenario, design] = [await scenarioOf({ plan }), await designNamed(id)];
-  const test = new SeedTest(fitWithoutSurvey(scenario, design), id, design, openLedger(scenario, design));
+  const test = new SeedTest(fitWithoutProfile(scenario, design), id, design, openLedger(scenario, design));
   const reports: RunReport[] = [];
   for (let seed = 1; seed <= seeds; seed++) reports.push((await test.run(seed)).report);
   const { problems, tested } = test;

@@ -7,8 +7,8 @@ import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { findMissedGoals } from "../../../runs/results/tested.ts";
 import type { RunReport } from "../../../runs/run.ts";
-import { FROM_NODES, strike } from "../../../scenarios/schedules/schedule.ts";
-import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import { FROM_NODES, inject } from "../../../scenarios/schedules/schedule.ts";
+import { faultFreePlan } from "../../../scenarios/profile/profile-plan.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
 import { designOf } from "../../programs/node/hosted/support.ts";
 
@@ -56,9 +56,9 @@ async function runWatched(flaw: string, options = {}) {
     target: { role: "primary", choice: 0, via: 0 } as const,
   }));
   const plan: Plan = {
-    ...calmPlan(design),
+    ...faultFreePlan(design),
     clients: [{ name: "writer", workload: "register", patience: 2_000 * MILLISECOND, steps }],
-    faults: [strike(100 * MILLISECOND, 200 * MILLISECOND, { role: "node", choice: 0 }, FROM_NODES)],
+    faults: [inject(100 * MILLISECOND, 200 * MILLISECOND, { role: "node", choice: 0 }, FROM_NODES)],
     healing: { after: 5_000 * MILLISECOND, core: 0 },
   };
   const report = await runQuickly(design, plan, { followUps });

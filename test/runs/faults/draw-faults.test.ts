@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MILLISECOND } from "../../../host/time.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawnWithoutSurvey } from "../../support/scenarios.ts";
+import { drawnWithoutProfile } from "../../support/scenarios.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { drawChaos, drawFaults } from "../../../runs/faults/draw-faults.ts";
 import type { PlannedFault } from "../../../runs/faults/fault.ts";
@@ -38,15 +38,15 @@ describe("in a thousand plans", () => {
   });
 
   test("some plans have no faults, and none has every kind", () => {
-    const calm = plans.filter((faults) => faults.length === 0).length;
-    expect(calm).toBeGreaterThan(85);
-    expect(calm).toBeLessThan(170);
+    const faultFree = plans.filter((faults) => faults.length === 0).length;
+    expect(faultFree).toBeGreaterThan(85);
+    expect(faultFree).toBeLessThan(170);
     const kinds = plans.map((faults) => new Set(faults.map(({ fault }) => fault.kind)).size);
     expect(Math.max(...kinds)).toBeLessThan(COMMON_FAULTS.length);
     expect(new Set(kinds).size).toBeGreaterThan(6);
   });
 
-  test("crashes mostly strike during a change, other faults rarely", () => {
+  test("crashes mostly hit during a change, other faults rarely", () => {
     const share = (kinds: readonly string[]): number => {
       const faults = plans.flat().filter(({ fault }) => kinds.includes(fault.kind));
       return faults.filter(({ duringWrite }) => duringWrite).length / faults.length;
@@ -107,7 +107,7 @@ describe("drawn faults", () => {
     expect(new Set(Array.from({ length: 50 }, (_, seed) => JSON.stringify(drawn(seed)))).size).toBeGreaterThan(35);
   });
 
-  test("are followed by a healing once all of them have struck", () => {
+  test("are followed by a healing once all of them have hit", () => {
     for (let seed = 0; seed < 200; seed++) {
       const { faults, healing } = drawChaos(new NamedStream(`${seed}`), { steps: 20, pause: 10 * MILLISECOND });
       for (const { at } of faults) expect(at).toBeLessThan(healing?.after ?? 0);
@@ -126,7 +126,7 @@ describe("drawn faults", () => {
 
   test("do not affect the rest of the plan, even if more random numbers are drawn for them", { tags: ["slow"] }, () => {
     // The fault streams are the same: whatever else a scenario draws for its faults uses a stream of its own.
-    for (const scenario of drawnWithoutSurvey) {
+    for (const scenario of drawnWithoutProfile) {
       for (let seed = 1; seed <= 2; seed++) {
         const { faults: _faults, healing: _healing, ...usual } = drawPlan(scenario, "single", seed);
         const { faults: _others, healing: _other, ...shifted } = drawPlan(withMoreDraws(scenario), "single", seed);

@@ -3,7 +3,7 @@ import { FaultAtlas } from "../../../runs/faults/fault-atlas.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { tolerates, type FaultKind, type FaultLimit } from "../../../topologies/definition/fault-model.ts";
-import { planned, StruckCluster, type StruckOptions } from "../support/struck-cluster.ts";
+import { planned, FaultyCluster, type FaultyOptions } from "../support/faulty-cluster.ts";
 
 function atlas(nodes: number, ...within: readonly [FaultKind, FaultLimit][]): FaultAtlas {
   return new FaultAtlas({ within: new Map(within) }, nodes);
@@ -45,7 +45,7 @@ describe("the fault atlas", () => {
     expect(two.allows("kill", ["c"])).toBe(true);
   });
 
-  test("counts a host until the last fault that struck it has ended", () => {
+  test("counts a host until the last fault that hit it has ended", () => {
     const one = atlas(3, ["kill", 1]);
     one.began("kill", ["a"]);
     one.began("kill", ["a"]);
@@ -97,8 +97,8 @@ describe("a fault beyond the fault model", () => {
   const REPLICA = { role: "replica" } as const;
   const first: Fault = { kind: "kill" };
 
-  async function struck(options: StruckOptions): Promise<StruckCluster> {
-    const world = new StruckCluster(
+  async function injected(options: FaultyOptions): Promise<FaultyCluster> {
+    const world = new FaultyCluster(
       sharedDiskAsWritten,
       [
         planned(first, { at: 10, lasts: 100, on: REPLICA }),
@@ -118,8 +118,8 @@ describe("a fault beyond the fault model", () => {
     return world;
   }
 
-  test("is withheld, and the next one within the model strikes again", async () => {
-    const world = await struck({ model: { within: new Map([["kill", 1]]) } });
+  test("is withheld, and the next one within the model hits again", async () => {
+    const world = await injected({ model: { within: new Map([["kill", 1]]) } });
     expect(world.nemesis.reports().map(({ fate, beyond }) => [fate, beyond])).toEqual([
       ["fired", false],
       // The fault picks the only replica that is still up, which would be one too many.
@@ -129,8 +129,8 @@ describe("a fault beyond the fault model", () => {
     ]);
   });
 
-  test("strikes in an unbounded run, and is marked", async () => {
-    const world = await struck({ model: { within: new Map([["kill", 1]]) }, unbounded: true });
+  test("hits in an unbounded run, and is marked", async () => {
+    const world = await injected({ model: { within: new Map([["kill", 1]]) }, unbounded: true });
     expect(world.nemesis.reports().map(({ fate, beyond }) => [fate, beyond])).toEqual([
       ["fired", false],
       ["fired", true],
@@ -142,11 +142,11 @@ describe("a fault beyond the fault model", () => {
   test("is never due to the number of clients, but the model must name the kind of fault", async () => {
     const on = { role: "client", choice: 0, count: 2 } as const;
     const cut = planned({ kind: "partition", shape: "from-nodes" }, { at: 10, on });
-    const world = new StruckCluster(sharedDiskAsWritten, [cut, planned({ kind: "clog" }, { on })], {
+    const world = new FaultyCluster(sharedDiskAsWritten, [cut, planned({ kind: "clog" }, { on })], {
       model: { within: new Map([["partition", 0]]) },
     });
     await world.run(() => world.until(50));
-    // The model does not name this kind of fault, so it allows no host to be struck.
+    // The model does not name this kind of fault, so it allows no host to be hit.
     expect(world.fates).toEqual(["vain", "withheld"]);
   });
 });

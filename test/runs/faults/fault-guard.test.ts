@@ -5,7 +5,7 @@ import type { FaultFate } from "../../../runs/faults/fault-report.ts";
 import { raftReadIndex } from "../../../topologies/raft/raft.ts";
 import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import type { NodeState } from "../../../topologies/definition/topology.ts";
-import { planned, StruckCluster } from "../support/struck-cluster.ts";
+import { planned, FaultyCluster } from "../support/faulty-cluster.ts";
 
 describe("hidden damage counts when an operator changes the members", () => {
   const ROT = planned({ kind: "bit-rot", bits: 1 }, { at: 100, on: { role: "node", choice: 1 } });
@@ -17,7 +17,7 @@ describe("hidden damage counts when an operator changes the members", () => {
   /** Returns the outcomes of faults on three voters. */
   async function fates(faults: readonly PlannedFault[], lasts: number): Promise<FaultFate[]> {
     const { faultModel: model, actions } = raftReadIndex;
-    const world = new StruckCluster(raftReadIndex, faults, { model, actions });
+    const world = new FaultyCluster(raftReadIndex, faults, { model, actions });
     await world.run(() => world.until(lasts));
     return world.nemesis.reports().map(({ fate }) => fate);
   }

@@ -3,14 +3,14 @@ import { MILLISECOND } from "../../../host/time.ts";
 import type { Fault, PlannedFault } from "../../../runs/faults/fault.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
-import { planned, StruckCluster } from "../support/struck-cluster.ts";
+import { planned, FaultyCluster } from "../support/faulty-cluster.ts";
 
 const CORE = ["primary", "disk"];
 const EVERYBODY = { role: "node", choice: 0, count: 3 } as const;
 
-/** Strikes at 10 ms and heals at 50 ms. Without the healing, the faults would last until 200 ms. */
-async function healed(faults: readonly PlannedFault[], then: (world: StruckCluster) => Promise<void>): Promise<void> {
-  const world = new StruckCluster(sharedDiskAsWritten, faults);
+/** Hits at 10 ms and heals at 50 ms. Without the healing, the faults would last until 200 ms. */
+async function healed(faults: readonly PlannedFault[], then: (world: FaultyCluster) => Promise<void>): Promise<void> {
+  const world = new FaultyCluster(sharedDiskAsWritten, faults);
   await world.run(async () => {
     await world.until(50);
     world.nemesis.heal(CORE);
@@ -62,14 +62,14 @@ describe("a healing", () => {
     ["only when the last link is repaired", CORE, 30],
   ])("records the end of a partition %s", async (_, core, delay) => {
     const cut = on({ kind: "partition", shape: "isolate" }, { role: "node", choice: 0 });
-    const world = new StruckCluster(sharedDiskAsWritten, [cut]);
+    const world = new FaultyCluster(sharedDiskAsWritten, [cut]);
     await world.run(async () => {
       await world.until(50);
       world.nemesis.heal(core);
       await world.until(80);
       world.nemesis.reconnect();
     });
-    const { from = NaN, to = NaN } = world.nemesis.reports()[0]?.strike ?? {};
+    const { from = NaN, to = NaN } = world.nemesis.reports()[0]?.injection ?? {};
     expect((to - from) / MILLISECOND).toBeCloseTo(40 + delay, 0);
     expect(world.trace.records.filter(({ data }) => data.kind === "fault-ended")).toMatchObject([{ time: to }]);
   });
@@ -77,14 +77,14 @@ describe("a healing", () => {
   // Found by seed 13030 of repeated-failovers on raft:read-index: a held vote kept a node of the core from its leader.
   test("holds messages outside the core only until all hosts are reconnected", async () => {
     const held = on({ kind: "held-messages", message: "vote" }, { role: "replica", choice: 0 });
-    const world = new StruckCluster(sharedDiskAsWritten, [held]);
+    const world = new FaultyCluster(sharedDiskAsWritten, [held]);
     await world.run(async () => {
       await world.until(50);
       world.nemesis.heal(CORE);
       await world.until(80);
       world.nemesis.reconnect();
     });
-    const { from = NaN, to = NaN } = world.nemesis.reports()[0]?.strike ?? {};
+    const { from = NaN, to = NaN } = world.nemesis.reports()[0]?.injection ?? {};
     expect((to - from) / MILLISECOND).toBeCloseTo(70, 0);
   });
 
@@ -129,9 +129,9 @@ describe("a healing", () => {
       { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 },
       { kind: "device-lost", perMillion: 1_000_000 },
     ] as const) {
-      const world = new StruckCluster(sharedDiskAsWritten, [on(fault, disk)]);
+      const world = new FaultyCluster(sharedDiskAsWritten, [on(fault, disk)]);
       await world.run(async () => {
-        // These writes meet the struck disk, so the database may fail.
+        // These writes meet the affected disk, so the database may fail.
         await world.writeUntil(50);
         world.nemesis.heal(CORE);
         await world.until(8000);
@@ -145,7 +145,7 @@ describe("a healing", () => {
       { kind: "sync-failure", mode: "stays-dirty", perMillion: 1_000_000 },
       { at: 10, lasts: 20 },
     );
-    const world = new StruckCluster(single, [failing]);
+    const world = new FaultyCluster(single, [failing]);
     await world.run(async () => {
       await world.writeUntil(40);
       expect(world.cluster.inspect().get("primary")).toMatchObject({ ready: false, fields: { failed: true } });
@@ -159,7 +159,7 @@ describe("a healing", () => {
   });
 
   test("does not repair the disk of a host outside the core", async () => {
-    const world = new StruckCluster(single, [planned({ kind: "disk-stall" }, { at: 10, lasts: 50 })]);
+    const world = new FaultyCluster(single, [planned({ kind: "disk-stall" }, { at: 10, lasts: 50 })]);
     await world.run(async () => {
       await world.until(20);
       world.nemesis.heal([]);
@@ -169,13 +169,13 @@ describe("a healing", () => {
   });
 
   test(
-    "stops the nemesis: later faults, and those that wait for a change, do not strike",
+    "stops the nemesis: later faults, and those that wait for a change, do not hit",
     { tags: ["slow"] },
     async () => {
-      const world = new StruckCluster(single, [
+      const world = new FaultyCluster(single, [
         planned({ kind: "kill" }, { at: 100 }),
         planned({ kind: "pause" }, { at: 10, duringWrite: true }),
-        // The fault waits for a change, sees one, and the run is healed before the fault strikes.
+        // The fault waits for a change, sees one, and the run is healed before the fault is injected.
         planned({ kind: "kill" }, { at: 11.9, duringWrite: true }),
       ]);
       await world.run(async () => {
@@ -185,7 +185,7 @@ describe("a healing", () => {
         expect(world.machine("primary").incarnation).toBe(1);
       });
       expect(world.fates).toEqual(["not-due", "not-due", "not-due"]);
-      const late = new StruckCluster(single, [planned({ kind: "kill" }, { at: 11.9, duringWrite: true })]);
+      const late = new FaultyCluster(single, [planned({ kind: "kill" }, { at: 11.9, duringWrite: true })]);
       await late.run(async () => {
         await late.until(50);
         late.nemesis.changeInvoked();

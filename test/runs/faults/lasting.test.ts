@@ -4,10 +4,10 @@ import type { Fault, PlannedFault } from "../../../runs/faults/fault.ts";
 import type { VirtualDisk } from "../../../sim/fs/virtual-disk.ts";
 import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.ts";
 import { single } from "../../../topologies/single/single.ts";
-import { planned, StruckCluster } from "../support/struck-cluster.ts";
+import { planned, FaultyCluster } from "../support/faulty-cluster.ts";
 
 /** Describes one aspect of a world as text. */
-type Probe = (world: StruckCluster) => string | Promise<string>;
+type Probe = (world: FaultyCluster) => string | Promise<string>;
 
 const running: Probe = (world) => (world.machine("primary").running ? "up" : "down");
 const paused: Probe = (world) => (world.machine("primary").paused ? "paused" : "going");
@@ -65,18 +65,18 @@ describe("a fault lasts from its start to its end, and leaves the world as it wa
     [{ kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 }, writes, "quick", "refused"],
   ];
 
-  test.each(named(cases))("%s", async (_kind, [fault, poll, usual, struck]) => {
-    const world = new StruckCluster(single, [planned(fault, { at: 100, lasts: 200 })]);
+  test.each(named(cases))("%s", async (_kind, [fault, poll, usual, injected]) => {
+    const world = new FaultyCluster(single, [planned(fault, { at: 100, lasts: 200 })]);
     await world.run(async () => {
       expect(await poll(world)).toBe(usual);
       await world.until(99);
       expect(running(world)).toBe("up");
       await world.until(110);
-      expect(await poll(world)).toBe(struck);
+      expect(await poll(world)).toBe(injected);
       // A slow clock must still be slow later on. A swizzle releases its hosts in between.
       if (fault.kind !== "swizzle-clog") {
         await world.until(260);
-        expect(await poll(world)).toBe(struck);
+        expect(await poll(world)).toBe(injected);
       }
       await world.until(400);
       // A database whose disk failed stays down until it is opened again.
@@ -87,7 +87,7 @@ describe("a fault lasts from its start to its end, and leaves the world as it wa
 
   test("the server of a shared disk comes back", async () => {
     for (const fault of [{ kind: "disk-server-crash" }, { kind: "kill" }, { kind: "power-loss" }] as const) {
-      const world = new StruckCluster(sharedDiskAsWritten, [planned(fault, { at: 50, on: { role: "disk" } })]);
+      const world = new FaultyCluster(sharedDiskAsWritten, [planned(fault, { at: 50, on: { role: "disk" } })]);
       await world.run(async () => {
         expect(server(world)).toBe("up");
         await world.until(60);
@@ -99,7 +99,7 @@ describe("a fault lasts from its start to its end, and leaves the world as it wa
   });
 
   test("a stepped clock stays wrong, and wiped data stays lost", async () => {
-    const world = new StruckCluster(single, [
+    const world = new FaultyCluster(single, [
       planned({ kind: "clock-step", microseconds: -9_000_000 }, { at: 50, lasts: 10 }),
       planned({ kind: "wipe" }, { at: 100, lasts: 10 }),
     ]);
@@ -119,7 +119,7 @@ describe("a fault lasts from its start to its end, and leaves the world as it wa
   });
 
   test("a reset connection is replaced at the next request", async () => {
-    const world = new StruckCluster(single, [planned({ kind: "connection-reset" }, { at: 50 })]);
+    const world = new FaultyCluster(single, [planned({ kind: "connection-reset" }, { at: 50 })]);
     await world.run(async () => {
       expect(await writes(world)).toBe("quick");
       await world.until(60);
@@ -184,7 +184,7 @@ describe("if several faults of a kind overlap", () => {
   test.each(named(cases))("none ends another: %s", async (_kind, [faults, poll, expected]) => {
     // Check each time in a run of its own: a check may take long, for example if it waits for the disk, and would delay the next.
     for (const [index, time] of [60, 105, 112, 135, 160, 210].entries()) {
-      const world = new StruckCluster(single, overlapping(faults));
+      const world = new FaultyCluster(single, overlapping(faults));
       await world.run(async () => {
         await world.until(time);
         expect(`${time} ms: ${await poll(world)}`).toBe(`${time} ms: ${expected[index]}`);
@@ -192,21 +192,21 @@ describe("if several faults of a kind overlap", () => {
     }
   });
 
-  test("a machine that is already down or paused is not struck again, and comes back when the first fault ends", async () => {
-    for (const [kind, poll, struck, usual] of [
+  test("a machine that is already down or paused is not hit again, and comes back when the first fault ends", async () => {
+    for (const [kind, poll, injected, usual] of [
       ["kill", running, "down", "up"],
       ["pause", paused, "paused", "going"],
     ] as const) {
-      const world = new StruckCluster(single, [
+      const world = new FaultyCluster(single, [
         planned({ kind }, { at: 50, lasts: 100 }),
         planned({ kind }, { at: 60, lasts: 20 }),
         planned({ kind }, { at: 100, lasts: 100 }),
       ]);
       await world.run(async () => {
         await world.until(90);
-        expect(poll(world)).toBe(struck);
+        expect(poll(world)).toBe(injected);
         await world.until(140);
-        expect(poll(world)).toBe(struck);
+        expect(poll(world)).toBe(injected);
         await world.until(160);
         expect(poll(world)).toBe(usual);
         await world.until(250);
@@ -217,7 +217,7 @@ describe("if several faults of a kind overlap", () => {
   });
 
   test("the end of a pause does not resume a restarted process that another fault has paused", async () => {
-    const world = new StruckCluster(single, [
+    const world = new FaultyCluster(single, [
       planned({ kind: "pause" }, { at: 50, lasts: 100 }),
       planned({ kind: "kill" }, { at: 60, lasts: 10 }),
       planned({ kind: "pause" }, { at: 100, lasts: 100 }),
@@ -246,7 +246,7 @@ function same(fault: Fault): [Fault, Fault, Fault] {
 }
 
 test("a disk that was replaced while it was full has free space, before and after the fault ends", async () => {
-  const world = new StruckCluster(single, [
+  const world = new FaultyCluster(single, [
     planned({ kind: "disk-full" }, { at: 50, lasts: 200 }),
     planned({ kind: "wipe" }, { at: 100, lasts: 10 }),
   ]);
@@ -261,9 +261,9 @@ test("a disk that was replaced while it was full has free space, before and afte
   expect(world.fates).toEqual(["fired", "fired"]);
 });
 
-test("a fault that waits for a change of shards strikes during the next one of its kind", async () => {
+test("a fault that waits for a change of shards hits during the next one of its kind", async () => {
   const waiting: PlannedFault = { ...planned({ kind: "kill" }), duringChange: "split" };
-  const world = new StruckCluster(single, [waiting, { ...waiting, duringChange: "merge" }]);
+  const world = new FaultyCluster(single, [waiting, { ...waiting, duringChange: "merge" }]);
   await world.run(async () => {
     await world.until(50);
     world.nemesis.shardChangeBegan("move");
@@ -280,7 +280,7 @@ describe("a disk that is full until it has refused a write", () => {
   const FULL: Fault = { kind: "disk-full", untilRefused: true };
 
   test("outlasts its time while nobody writes, and has room again soon after the refusal", async () => {
-    const world = new StruckCluster(single, [planned(FULL, { at: 10, lasts: 20 })]);
+    const world = new FaultyCluster(single, [planned(FULL, { at: 10, lasts: 20 })]);
     await world.run(async () => {
       await world.until(500);
       expect(await room(world)).toBe("full");
@@ -292,7 +292,7 @@ describe("a disk that is full until it has refused a write", () => {
   });
 
   test("has room again at the fault's deadline, even without a refusal", async () => {
-    const world = new StruckCluster(single, [{ ...planned(FULL, { at: 10, lasts: 20 }), until: 250 * MILLISECOND }]);
+    const world = new FaultyCluster(single, [{ ...planned(FULL, { at: 10, lasts: 20 }), until: 250 * MILLISECOND }]);
     await world.run(async () => {
       await world.until(249);
       expect(await room(world)).toBe("full");

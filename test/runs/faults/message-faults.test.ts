@@ -91,7 +91,7 @@ describe("the fault does what the transport allows", () => {
   });
 });
 
-test("only the named kind is struck", async () => {
+test("only the named kind is hit", async () => {
   const { arrived } = await send("messages", [
     lasting({ kind: "unreliable-messages", message: "Odd", lost: 1_000_000 }),
   ]);
@@ -141,7 +141,7 @@ test("with ordered delivery, calls to a quorum that begin in the same instant ar
   expect((await send("quorums", [], { orderedDelivery: true })).arrived).toEqual(ALL);
 });
 
-test.each(["messages", "calls"] as const)("one fault for each of the struck %s repeats the run", async (transport) => {
+test.each(["messages", "calls"] as const)("one fault for each of the hit %s repeats the run", async (transport) => {
   const first = await send(transport, [lasting(EVERY_FATE)]);
   const faults = itemizeFaults(first.report);
   const second = await send(transport, faults);

@@ -6,7 +6,7 @@ import { parsePlan, PlanShapeError } from "../../../runs/plans/plan-schema.ts";
 import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { clientDoing, planOf, write } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const writer = clientDoing(
   "writer",
@@ -22,12 +22,12 @@ async function killedAt(moment: Moment) {
   const plan = parsePlan(planOf([writer], { topology: "single", faults }));
   const trace = new RetainedTrace();
   const report = await runPlan(plan, { drain: new NodeDrain(), trace });
-  const [begun, killed] = report.faults.map(({ strike }) => strike?.from ?? Infinity) as [number, number];
+  const [begun, killed] = report.faults.map(({ injection }) => injection?.from ?? Infinity) as [number, number];
   const during = trace.records.filter(({ time }) => time >= begun && time <= killed);
   return { fate: report.faults[1]?.fate, killed, during };
 }
 
-test("a fault strikes right after the n-th time that something happened on its host", async () => {
+test("a fault hits right after the n-th time that something happened on its host", async () => {
   const { fate, killed, during } = await killedAt({ kind: "sync-ends", nth: 3 });
   expect(fate).toBe("fired");
   const syncs = during.filter(({ data }) => data.kind === "file-synced" || data.kind === "directory-synced");
@@ -35,13 +35,13 @@ test("a fault strikes right after the n-th time that something happened on its h
   expect(syncs.at(-1)?.time).toBe(killed);
 });
 
-test("a call that has only begun when the fault strikes gives its caller no answer", async () => {
+test("a call that has only begun when the fault is injected gives its caller no answer", async () => {
   const { fate, during } = await killedAt({ kind: "sync-begins", nth: 2 });
   expect(fate).toBe("fired");
   expect(during.filter(({ data }) => data.kind === "file-synced")).toHaveLength(1);
 });
 
-test("a fault whose moment never comes does not strike", async () => {
+test("a fault whose moment never comes does not hit", async () => {
   expect((await killedAt({ kind: "copy-ends", nth: 1 })).fate).toBe("not-due");
 });
 

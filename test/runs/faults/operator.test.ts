@@ -6,7 +6,7 @@ import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import type { OperatorAction } from "../../../topologies/definition/topology.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { clientDoing, planOf, read, registers, runOn, scripted, write, type Script } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 /** An operator's tool that writes the register "mode" of a node over the network. */
 const promote: OperatorAction = {

@@ -9,7 +9,7 @@ import { designOfServer } from "../../../programs/server/adapter/server-design.t
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { listChecklist } from "../../../scenarios/checklist/checklist.ts";
-import { beginSurvey } from "../../../scenarios/survey/design-survey.ts";
+import { beginProfile } from "../../../scenarios/profile/design-profile.ts";
 import type { Design } from "../../../topologies/definition/design.ts";
 import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { createScriptedProgram } from "../../programs/linux/support/linux-world.ts";
@@ -262,7 +262,7 @@ describe("without a fault", () => {
 describe("the checklist", () => {
   async function listItems(given: Design) {
     const design = checkedTopology("store", given);
-    const survey = await beginSurvey(design, { drain: new NodeDrain() });
+    const survey = await beginProfile(design, { drain: new NodeDrain() });
     const items = listChecklist(design, survey, 0).filter(({ kind }) => kind === "check-process");
     return { design, survey, plans: items.map(({ scenario, seed }) => drawPlan(scenario, design.id, seed)) };
   }

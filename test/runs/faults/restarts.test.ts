@@ -7,7 +7,7 @@ import { onLocalDisks } from "../../../topologies/replication/local-disks.ts";
 import { RoutedClient } from "../../../topologies/clients/routed-client.ts";
 import { logStore, writesUnder } from "../support/log-store.ts";
 import { runOn } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const NODE = { role: "node" } as const;
 const FULL = planned({ kind: "disk-full" }, { at: 250, lasts: 200, on: NODE });
@@ -75,7 +75,7 @@ test("the wait for that restart does not count against the promised time of reco
   expect(kindsOf(await runOn(logStore({ ...options, onRestart: "hang" }), writesUnder(FULL)))).toEqual(["no-recovery"]);
 });
 
-test("a full disk that only cuts a write short has struck, so a node that then refuses is restarted", async () => {
+test("a full disk that only cuts a write short has hit, so a node that then refuses is restarted", async () => {
   const { faults, data } = await runOn(logStore({ onError: "refuse-all", recordBytes: 3000 }), writesUnder(FULL));
   expect(faults[0]?.fate).toBe("fired");
   expect(data.state).toBe("safe");
@@ -108,7 +108,7 @@ test("restarts become rarer while the disk fails, and the node is back as soon a
   expect(operations.find(({ invoked }) => invoked > 1.3 * SECOND)?.outcome).toBe("ok");
 });
 
-test("a power loss strikes a node that waits for its restart, and keeps it down", async () => {
+test("a power loss hits a node that waits for its restart, and keeps it down", async () => {
   const powerLoss = planned({ kind: "power-loss" }, { at: 1_100, lasts: 5_000, on: NODE });
   const { faults, operations, data } = await runOn(logStore(), writesUnder(LOST, powerLoss));
   expect(faults[1]?.fate).toBe("fired");

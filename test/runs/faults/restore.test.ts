@@ -5,14 +5,14 @@ import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import type { ClusterClient } from "../../../topologies/clients/client-interface.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { clientDoing, planOf, read, runOn, write } from "../support/scripted.ts";
-import { planned, StruckCluster } from "../support/struck-cluster.ts";
+import { planned, FaultyCluster } from "../support/faulty-cluster.ts";
 
 const RESTORE: Fault = { kind: "restore", age: 200 * MILLISECOND };
 const POWER_LOSS: Fault = { kind: "power-loss" };
 
 /** Writes before and after the snapshot at 200 ms, and reads when the faults at 400 ms have long ended. */
 async function valueAfter(id: string, faults: readonly PlannedFault[]): Promise<unknown> {
-  const world = new StruckCluster(topologyNamed(id) as Topology, faults);
+  const world = new FaultyCluster(topologyNamed(id) as Topology, faults);
   let value: unknown;
   await world.run(async () => {
     expect(await world.succeeds({ op: "write", key: "k", value: "older" })).toBe(true);

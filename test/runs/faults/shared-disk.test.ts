@@ -5,7 +5,7 @@ import { aimAtMount } from "../../../runs/faults/draw-faults.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
 import { logStore, writesUnder } from "../support/log-store.ts";
 import { answered, clientDoing, planOf, read, runOn, scripted, type Script } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const FULL = planned({ kind: "disk-full" }, { at: 250, lasts: 200 });
 
@@ -15,15 +15,12 @@ test.each([
   [["local", "shared"], undefined, ["node"], "holds"],
   [["local", "shared"], "shared", ["disk"], "violated"],
   [["local"], "shared", ["node"], "violated"],
-] as const)(
-  "on a node with the disks %j, a fault for the mount %s strikes %j",
-  async (mounts, mount, hosts, verdict) => {
-    const faults = mount === undefined ? [FULL] : aimAtMount([FULL], mount);
-    const report = await runOn(logStore({ mounts, onError: "acknowledge" }), writesUnder(...faults));
-    expect(report.faults[0]?.strike?.hosts).toEqual(hosts);
-    expect(report.verdict).toBe(verdict);
-  },
-);
+] as const)("on a node with the disks %j, a fault for the mount %s hits %j", async (mounts, mount, hosts, verdict) => {
+  const faults = mount === undefined ? [FULL] : aimAtMount([FULL], mount);
+  const report = await runOn(logStore({ mounts, onError: "acknowledge" }), writesUnder(...faults));
+  expect(report.faults[0]?.injection?.hosts).toEqual(hosts);
+  expect(report.verdict).toBe(verdict);
+});
 
 test("a disk fault reaches a cluster file system, which has no server, and can wait for a call on it", async () => {
   const design = logStore({
@@ -48,12 +45,12 @@ test.each([
 });
 
 test.each([{ kind: "wipe" }, { kind: "restore", age: 200 * MILLISECOND }] as const)(
-  "%j cannot strike a shared disk without a server",
+  "%j cannot hit a shared disk without a server",
   async (fault) => {
     const place = () => ({ nodes: [{ name: "node", mounts: ["shared" as const] }], mount: { posix: true } });
     const design = logStore({ mounts: ["shared"], place });
     const { faults } = await runOn(design, writesUnder(planned(fault, { at: 460, lasts: 5 })));
-    expect(faults[0].strike).toBeUndefined();
+    expect(faults[0].injection).toBeUndefined();
   },
 );
 

@@ -8,13 +8,13 @@ import { sharedDiskAsWritten } from "../../../topologies/shared-disk/as-written.
 import { single } from "../../../topologies/single/single.ts";
 import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { type NodeState, type Topology } from "../../../topologies/definition/topology.ts";
-import { planned, StruckCluster } from "../support/struck-cluster.ts";
+import { planned, FaultyCluster } from "../support/faulty-cluster.ts";
 
 const KILL: Fault = { kind: "kill" };
 
 describe("a fault that waits for a change", () => {
-  test("strikes while a change is in progress, shortly after the request", async () => {
-    const world = new StruckCluster(single, [planned(KILL, { at: 20.3, duringWrite: true })]);
+  test("hits while a change is in progress, shortly after the request", async () => {
+    const world = new FaultyCluster(single, [planned(KILL, { at: 20.3, duringWrite: true })]);
     const primary = world.machine("primary");
     await world.run(async () => {
       await world.until(200);
@@ -32,8 +32,8 @@ describe("a fault that waits for a change", () => {
     expect((began?.time ?? 0) - (asked?.time ?? 0)).toBeLessThan(4 * MILLISECOND);
   });
 
-  test("strikes only once, and not before its time", { tags: ["slow"] }, async () => {
-    const world = new StruckCluster(single, [planned({ kind: "pause" }, { at: 50, lasts: 10, duringWrite: true })]);
+  test("hits only once, and not before its time", { tags: ["slow"] }, async () => {
+    const world = new FaultyCluster(single, [planned({ kind: "pause" }, { at: 50, lasts: 10, duringWrite: true })]);
     await world.run(async () => {
       await world.writeUntil(45);
       expect(world.trace.records.some(({ data }) => data.kind === "host-paused")).toBe(false);
@@ -44,26 +44,26 @@ describe("a fault that waits for a change", () => {
   });
 });
 
-test("a fault reports which hosts it struck, from when to when, and whether one was the primary", async () => {
+test("a fault reports which hosts it hit, from when to when, and whether one was the primary", async () => {
   const faults = [
     planned(KILL, { at: 20, lasts: 30 }),
     planned({ kind: "pause" }, { at: 30, lasts: 1000, on: { role: "client", choice: 0 } }),
     planned(KILL, { at: 5000 }),
   ];
-  const world = new StruckCluster(single, faults);
+  const world = new FaultyCluster(single, faults);
   let start = 0;
   await world.run(async () => {
     start = world.simulation.kernel.now;
     await world.until(100);
   });
-  const [kill, pause, later] = world.nemesis.reports().map(({ strike }) => strike);
+  const [kill, pause, later] = world.nemesis.reports().map(({ injection }) => injection);
   const at = (milliseconds: number): number => start + milliseconds * MILLISECOND;
   expect(kill).toEqual({ hosts: ["primary"], primary: true, from: at(20), to: at(50) });
   expect(pause).toEqual({ hosts: ["client-1"], primary: false, from: at(30), to: Infinity });
   expect(later).toBeUndefined();
 });
 
-describe("the hosts that a fault strikes", () => {
+describe("the hosts that a fault hits", () => {
   const up = (role: NodeState["role"]): NodeState => ({ ready: true, role, fields: {} });
   const population: Population = {
     nodes: ["a", "b", "c"],
@@ -81,14 +81,14 @@ describe("the hosts that a fault strikes", () => {
     states: () => states,
   };
   let states: ReadonlyMap<string, NodeState> = new Map();
-  const struck = (role: FaultSubject["role"], choice = 0, count?: number): string[] =>
+  const injected = (role: FaultSubject["role"], choice = 0, count?: number): string[] =>
     hostsOf({ role, choice, ...(count === undefined ? {} : { count }) }, population);
 
   test("are chosen modulo their number, and as many follow as the subject says", () => {
-    expect(struck("node", 4)).toEqual(["b"]);
-    expect(struck("node", 2, 2)).toEqual(["a", "c"]);
-    expect(struck("node", 1, 9)).toEqual(["a", "b", "c"]);
-    expect(struck("client", 3)).toEqual(["y"]);
+    expect(injected("node", 4)).toEqual(["b"]);
+    expect(injected("node", 2, 2)).toEqual(["a", "c"]);
+    expect(injected("node", 1, 9)).toEqual(["a", "b", "c"]);
+    expect(injected("client", 3)).toEqual(["y"]);
   });
 
   test("are those that hold the role at that time, or their stand-in, or none", () => {
@@ -96,13 +96,13 @@ describe("the hosts that a fault strikes", () => {
       ["a", up("none")],
       ["b", up("leader")],
     ]);
-    expect(struck("leader")).toEqual(["b"]);
+    expect(injected("leader")).toEqual(["b"]);
     states = new Map([["a", up("none")]]);
-    expect(struck("leader")).toEqual(["a"]);
+    expect(injected("leader")).toEqual(["a"]);
     states = new Map();
-    expect(struck("leader")).toEqual([]);
-    expect(struck("replica")).toEqual([]);
-    expect(struck("coordinator")).toEqual([]);
+    expect(injected("leader")).toEqual([]);
+    expect(injected("replica")).toEqual([]);
+    expect(injected("coordinator")).toEqual([]);
   });
 
   test("are applications only if a fault asks for another machine, and no replica is up", () => {
@@ -168,13 +168,13 @@ describe("the outcome of a fault", () => {
   ];
 
   test.each(cases)("%s", async (_what, topology, fault, on, fate) => {
-    const world = new StruckCluster(topology, [planned(fault, { on })]);
+    const world = new FaultyCluster(topology, [planned(fault, { on })]);
     await world.run(() => world.until(200));
     expect(world.fates).toEqual([fate]);
   });
 
   test('is "vain" if nobody holds the role at that time', async () => {
-    const world = new StruckCluster(single, [
+    const world = new FaultyCluster(single, [
       planned(KILL, { at: 10, lasts: 100 }),
       planned({ kind: "pause" }, { at: 50, lasts: 10 }),
       planned({ kind: "clock-drift", ppm: 5 }, { at: 60, lasts: 10 }),
@@ -183,9 +183,9 @@ describe("the outcome of a fault", () => {
     expect(world.fates).toEqual(["fired", "vain", "vain"]);
   });
 
-  test("depends on what it strikes if the machine is down: a disk can be struck, a process cannot", async () => {
+  test("depends on what it hits if the machine is down: a disk can be hit, a process cannot", async () => {
     const on = { role: "node" } as const;
-    const world = new StruckCluster(single, [
+    const world = new FaultyCluster(single, [
       planned(KILL, { at: 10, lasts: 100, on }),
       planned({ kind: "power-loss" }, { at: 20, lasts: 10, on }),
       planned({ kind: "pause" }, { at: 20, lasts: 10, on }),
@@ -203,13 +203,13 @@ describe("the outcome of a fault", () => {
   });
 
   test('is "not-due" if the run ends before it', async () => {
-    const world = new StruckCluster(single, [planned(KILL, { at: 10 }), planned(KILL, { at: 500 })]);
+    const world = new FaultyCluster(single, [planned(KILL, { at: 10 }), planned(KILL, { at: 500 })]);
     await world.run(() => world.until(200));
     expect(world.fates).toEqual(["fired", "not-due"]);
   });
 
   test("is counted by kind, without faults that are withheld or inapplicable", async () => {
-    const world = new StruckCluster(
+    const world = new FaultyCluster(
       single,
       [
         planned(KILL, { at: 10, lasts: 20 }),
@@ -231,7 +231,7 @@ describe("the outcome of a fault", () => {
 
 test("a fault on a client affects no other client", async () => {
   const client = { role: "client", choice: 1 } as const;
-  const world = new StruckCluster(single, [
+  const world = new FaultyCluster(single, [
     planned({ kind: "partition", shape: "isolate" }, { at: 50, on: client }),
     planned({ kind: "slow-link", latency: 5 * MILLISECOND }, { at: 200, on: client }),
     planned({ kind: "clog" }, { at: 350, on: client }),

@@ -33,7 +33,7 @@ test("a design tolerates no second failure until its nodes are in sync again", a
   expect(tested.allowedFaults).toBe(2);
 });
 
-test("in an unbounded plan, a refused fault strikes beyond the model", async () => {
+test("in an unbounded plan, a refused fault hits beyond the model", async () => {
   const { faults, tested } = await runKills(allAreInSync, [3, 5], true);
   expect(faults).toMatchObject([
     { fate: "fired", beyond: false },

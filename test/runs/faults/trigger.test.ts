@@ -13,7 +13,7 @@ import { runPlan } from "../../../scenarios/definition/run-plan.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { clientDoing, planOf, registers, scripted, write } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const writer = clientDoing(
   "writer",
@@ -32,7 +32,7 @@ async function traced(plan: Plan) {
   const trace = new RetainedTrace();
   const report = await runPlan(plan, { drain: new NodeDrain(), trace });
   const records = trace.records.filter(({ time }) => time >= (report.faultsFrom ?? 0));
-  return { report, records, strike: report.faults[0]?.strike };
+  return { report, records, injection: report.faults[0]?.injection };
 }
 
 test("the kind of a message leaves out numbers and keys, and keeps the outcome of a reply", () => {
@@ -46,40 +46,40 @@ test("the kind of a message leaves out numbers and keys, and keeps the outcome o
 });
 
 test(
-  "a fault strikes the host at which the n-th message of a kind arrives, with or without a trace",
+  "a fault hits the host at which the n-th message of a kind arrives, with or without a trace",
   { tags: ["slow"] },
   async () => {
     const plan = planWith(
       "wal-stream:semi",
       waiting({ kind: "kill" }, { step: { message: "WAL", edge: "delivered" }, nth: 3, there: true }),
     );
-    const { report, records, strike } = await traced(plan);
+    const { report, records, injection } = await traced(plan);
     const third = records.filter(
       ({ data }) => data.kind === "message-delivered" && String(data["name"]).startsWith("WAL"),
     )[2];
-    expect(strike).toMatchObject({ hosts: [third?.host], from: third?.time });
+    expect(injection).toMatchObject({ hosts: [third?.host], from: third?.time });
     expect((await runPlan(plan, { drain: new NodeDrain() })).fingerprint).toBe(report.fingerprint);
   },
 );
 
-test("a fault strikes other hosts some time after a call on a certain file", async () => {
+test("a fault hits other hosts some time after a call on a certain file", async () => {
   const step = { call: "fsync", edge: "ends", file: ".log" } as const;
   const by = { role: "primary", choice: 0 } as const;
   const fault = {
     ...waiting({ kind: "pause" }, { step, nth: 2, by, delay: MILLISECOND }),
     on: { role: "client", choice: 0 } as const,
   };
-  const { records, strike } = await traced(planWith("single", fault));
+  const { records, injection } = await traced(planWith("single", fault));
   const second = records.filter(({ data }) => data.kind === "file-synced" && String(data["path"]).endsWith(".log"))[1];
-  expect(strike).toMatchObject({ hosts: ["writer"], from: (second?.time ?? 0) + MILLISECOND });
+  expect(injection).toMatchObject({ hosts: ["writer"], from: (second?.time ?? 0) + MILLISECOND });
 });
 
 test("a fault counts calls from a message on, although no fault of the plan waits for a message itself", async () => {
   const step = { call: "fsync", edge: "ends", file: ".log" } as const;
   const after = { message: "write: ok", edge: "sent" } as const;
-  const { records, strike } = await traced(planWith("single", waiting({ kind: "pause" }, { step, nth: 1, after })));
+  const { records, injection } = await traced(planWith("single", waiting({ kind: "pause" }, { step, nth: 1, after })));
   const second = records.filter(({ data }) => data.kind === "file-synced" && String(data["path"]).endsWith(".log"))[1];
-  expect(strike).toMatchObject({ from: second?.time ?? NaN });
+  expect(injection).toMatchObject({ from: second?.time ?? NaN });
 });
 
 test("a fault waits for an event with certain fields that a user's design traces", async () => {
@@ -97,7 +97,7 @@ test("a fault waits for an event with certain fields that a user's design traces
     onStepTaken: (step, _host, at) =>
       "event" in step && step.event === "noted" && seen.set(String(step.with?.["key"]), at),
   });
-  expect(faults[0]?.strike?.from).toBe(faultsFrom + (seen.get("k4") ?? NaN));
+  expect(faults[0]?.injection?.from).toBe(faultsFrom + (seen.get("k4") ?? NaN));
 });
 
 test("a run has tested nothing if its step never comes, or no message of the held kind is sent", async () => {
@@ -133,14 +133,14 @@ test("a mistake in a step is reported at its place", () => {
   expect(() => parsePlan({ ...planOf([writer]), faults: [misspelt] })).toThrow(/trigger\.step\.mess?age/);
 });
 
-test("a fault from the start strikes before the node is ready, and its successor strikes the recovery", async () => {
+test("a fault from the start hits before the node is ready, and its successor hits the recovery", async () => {
   const atSync = (nth: number) => waiting({ kind: "kill" }, { step: { call: "fsync", edge: "ends" }, nth });
   const faults = [
     { ...atSync(2), fromStart: true },
     { ...atSync(1), fromStart: true, afterPrevious: true },
   ];
   const { report } = await traced(parsePlan(planOf([writer], { topology: "single", faults })));
-  const [first, second] = report.faults.map(({ strike }) => strike);
+  const [first, second] = report.faults.map(({ injection }) => injection);
   expect(second.from).toBeGreaterThan(first.to);
   expect(second.to).toBeLessThan(report.faultsFrom);
   expect(report.verdict).toBe("holds");
@@ -158,7 +158,7 @@ test("a whole path selects a directory without the files in it", () => {
   expect(["/db", "/db/LOG"].filter((file) => isAwaited({ ...sync, file }, { ...sync, path: "/db" }))).toEqual(["/db"]);
 });
 
-test("a trigger counts from the step that it names, and a client leaves out its writes once the fault has struck", async () => {
+test("a trigger counts from the step that it names, and a client leaves out its writes once the fault has been injected", async () => {
   const steps = Array.from({ length: 6 }, (_, index) => ({
     wait: 0,
     untilFault: true,

@@ -7,7 +7,7 @@ import { completeScenario } from "../../../scenarios/definition/complete-scenari
 import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { saying } from "../../support/saying.ts";
 import { clientDoing, planOf, read, registers, runOn, scripted, write } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const plain = scripted(registers, { faultModel: tolerates("pause", "clock-step") });
 const run = { watchFaults() {}, startNode: plain.startNode, close: () => Promise.resolve() };
@@ -16,7 +16,7 @@ const design = { ...plain, wasiProgram };
 const clients = [clientDoing("client", [write("k", "a"), read("k")])];
 const step = planned({ kind: "clock-step", microseconds: 1000 }, { at: 1, lasts: 1 });
 
-test("a fault that cannot strike a kind of program is named as not tested", async () => {
+test("a fault that cannot hit a kind of program is named as not tested", async () => {
   const faults = [step, planned({ kind: "pause" }, { at: 1, lasts: 1 })];
   const report = await runOn(design, planOf(clients, { faults }));
   expect(report.faults.map(({ fate }) => fate)).toEqual(["inapplicable", "fired"]);

@@ -11,7 +11,7 @@ import { say } from "../../../messages/render.ts";
 import { serverDesign } from "../../../programs/server/index.ts";
 import type { Fault } from "../../../runs/faults/fault.ts";
 import { ALL_NODES } from "../../../scenarios/kit.ts";
-import { strike } from "../../../scenarios/schedules/schedule.ts";
+import { inject } from "../../../scenarios/schedules/schedule.ts";
 import { ADAPTER, run, SAVE, storeSource } from "../../programs/node/hosted/support.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
 import { pattern, saying } from "../../support/saying.ts";
@@ -27,7 +27,7 @@ function designOf(oldSource: string, newSource: string) {
 
 /** Times are milliseconds. The writes come at 10, 20 and 30, and the verifier's comes after 400. */
 async function count(oldSource: string, newSource: string, steps: readonly (readonly [Fault["kind"], number])[]) {
-  const faults = steps.map(([kind, at]) => strike(at * MILLISECOND, MILLISECOND, ALL_NODES, { kind } as Fault));
+  const faults = steps.map(([kind, at]) => inject(at * MILLISECOND, MILLISECOND, ALL_NODES, { kind } as Fault));
   const cluster = { replicas: 1, engine: {}, build: "old" } as const;
   return (await run(designOf(oldSource, newSource), faults, 1, undefined, { cluster })).tested.builds;
 }

@@ -26,7 +26,7 @@ function blame(steps: readonly Step[], promises: readonly ModePromise[]): Blamed
     observed: [],
     crashes: [],
     broken: [],
-    calmUntil: 0,
+    faultFreeUntil: 0,
     damageFrom: Infinity,
     clientsPaused: false,
     healing: { at: 10 * last - 1, recovered: 0, converged: 0, replicas: [] },

@@ -25,7 +25,7 @@ import {
   write,
   type Script,
 } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 import { findSeed } from "../../support/find-seed.ts";
 
 const CLIENTS = [clientDoing("client", [write("k", "a"), read("k")])];

@@ -36,7 +36,7 @@ function harmsOf(
     observed: [],
     crashes: [],
     broken: [],
-    calmUntil: 0,
+    faultFreeUntil: 0,
     damageFrom: Infinity,
     clientsPaused: false,
     healing,
@@ -223,21 +223,21 @@ describe("a read that fails with a design's own code", () => {
     historyOf([write(0, "a"), ...before, read(20, null, { type: "fail", error: "oops", ...rest })], {
       role: "primary",
     });
-  const struck = (kind: "partition" | "slow-link"): Partial<Evidence> => ({
-    strikes: [{ kind, hosts: ["other"], from: 5, to: 8 }],
+  const injected = (kind: "partition" | "slow-link"): Partial<Evidence> => ({
+    injections: [{ kind, hosts: ["other"], from: 5, to: 8 }],
   });
   const failover = { topology: { ...single, promises: [], failover: true } };
 
   test.each<[string, RecordedOperation[], Partial<Evidence>]>([
     ["nothing has happened", failing(), {}],
     ["the node calls its outcome unknown", failing({ type: "info" }), {}],
-    ["a link was only slow", failing(), struck("slow-link")],
+    ["a link was only slow", failing(), injected("slow-link")],
     [
       "a slow node fails its first read sooner than it answers another",
       failing({ node: "other", to: SECOND }, [read(30, null, { node: "other", key: "y", to: 2 * SECOND })]),
       { isSlowed: true },
     ],
-    ["the node has served since the last fault", failing({}, [read(10, "a")]), struck("partition")],
+    ["the node has served since the last fault", failing({}, [read(10, "a")]), injected("partition")],
     ["the design answers null for a missing key", failing({ key: "x" }, [read(10, null, { key: "y" })]), {}],
   ])("is harm if %s", (_, operations, rest) => {
     expect(harmsOf(operations, [], rest)).toMatchObject([{ harm: "failed-reads", allowed: true }]);
@@ -249,8 +249,8 @@ describe("a read that fails with a design's own code", () => {
 
   test.each<[string, RecordedOperation[], Partial<Evidence>]>([
     ["the node has never served", failing({ node: "other" }), {}],
-    ["the node may be recovering", failing(), struck("partition")],
-    ["an election may follow a fault", failing({}, [read(10, "a")]), { ...struck("partition"), ...failover }],
+    ["the node may be recovering", failing(), injected("partition")],
+    ["an election may follow a fault", failing({}, [read(10, "a")]), { ...injected("partition"), ...failover }],
     ["the node says that it is unavailable", failing({ error: "unavailable" }), {}],
     ["the key may be missing", failing({ key: "x" }), {}],
     ["it waited long for slow machines", failing({ to: SECOND }), { isSlowed: true }],

@@ -23,7 +23,7 @@ import type { Topology } from "../../../topologies/definition/topology.ts";
 import { positionOf } from "../../../topologies/operations/position.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 import { recorded } from "../support/recorded.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const scenario = scenarios.get("compaction-race") as Scenario;
 
@@ -54,7 +54,7 @@ function judged(history: HistoryEntry[], observed: TraceRecord[], topology: Topo
     observed,
     crashes: [],
     broken: [],
-    calmUntil: 0,
+    faultFreeUntil: 0,
     damageFrom: Infinity,
     clientsPaused: false,
     healing: undefined,
@@ -145,12 +145,12 @@ describe("a scan", () => {
 test("reads-answered allows only a design with failover to be unavailable, unless it excepts faults", () => {
   const count = (error: string, setting: { unless?: "faults" } = {}, failover = false): number => {
     const history = [entry(10, "invoke", {}), entry(20, "fail", { error, node: "primary" })];
-    const strikes = [{ kind: "partition", hosts: ["primary"], from: 5, to: 30 }] as const;
+    const injections = [{ kind: "partition", hosts: ["primary"], from: 5, to: 30 }] as const;
     return judged(
       history,
       [],
       { ...single, failover, promises: [{ property: "reads-answered", ...setting }] },
-      { strikes },
+      { injections },
     ).length;
   };
   expect([count("unavailable"), count("oops"), count("oops", { unless: "faults" })]).toEqual([1, 1, 0]);
@@ -176,10 +176,10 @@ test("a refused transaction is a finding only if it just reads", () => {
 });
 
 // Seed 100195 of long-outages on object-store:writer: three puts in a row outlasted a client's 300 ms.
-test("a client that gives up before the promised time proves nothing against a calm cluster", () => {
+test("a client that gives up before the promised time proves nothing against a fault-free cluster", () => {
   const kinds = (waited: number, patience: number): string[] => {
     const history = [entry(0, "invoke", { process: 0 }), entry(waited, "fail", { process: 0, error: "timeout" })];
-    const evidence = { calmUntil: Infinity, time: 4 * SECOND, patience: [patience] };
+    const evidence = { faultFreeUntil: Infinity, time: 4 * SECOND, patience: [patience] };
     return judged(history, [], raftReadIndex, evidence).map(({ kind }) => kind);
   };
   expect(kinds(SECOND, SECOND)).toEqual([]);
@@ -189,8 +189,8 @@ test("a client that gives up before the promised time proves nothing against a c
 
 test("while nothing happens to a cluster, every operation succeeds in time, unless its data does not allow it", () => {
   const refused = [entry(10, "invoke", {}), entry(20, "fail", { error: "not-primary", node: "node-1" })];
-  const kinds = (history: HistoryEntry[], calmUntil: number, time = 100): string[] =>
-    judged(history, [], raftReadIndex, { calmUntil, time }).map(({ kind }) => kind);
+  const kinds = (history: HistoryEntry[], faultFreeUntil: number, time = 100): string[] =>
+    judged(history, [], raftReadIndex, { faultFreeUntil, time }).map(({ kind }) => kind);
   expect(kinds(refused, Infinity)).toEqual(["unserved-when-calm"]);
   expect(kinds(refused, 15)).toEqual([]);
   const cas = { f: "cas", value: ["a", "b"] };
@@ -200,7 +200,7 @@ test("while nothing happens to a cluster, every operation succeeds in time, unle
   expect(kinds(slow, Infinity, 4 * SECOND)).toEqual(["unserved-when-calm"]);
   expect(kinds(slow, SECOND, 4 * SECOND)).toEqual([]);
   // Seed 20261225118 of ranked-failover on sharded:lease: a node took 10 ms for every step.
-  const slowed = { calmUntil: Infinity, time: 4 * SECOND, isSlowed: true };
+  const slowed = { faultFreeUntil: Infinity, time: 4 * SECOND, isSlowed: true };
   expect(judged(slow, [], raftReadIndex, slowed)).toEqual([]);
   expect(judged(refused, [], raftReadIndex, slowed)).toHaveLength(1);
   // Seed 20261226914 of ranked-failover on wal-stream:full: such a replica lagged by more than a read waits.
@@ -210,7 +210,7 @@ test("while nothing happens to a cluster, every operation succeeds in time, unle
   // A measuring load may ask too much, and gives up early.
   const request = { due: 10, measured: true };
   const operations = recorded(refused).map((operation) => ({ ...operation, request }));
-  expect(judged([], [], raftReadIndex, { calmUntil: Infinity, operations })).toEqual([]);
+  expect(judged([], [], raftReadIndex, { faultFreeUntil: Infinity, operations })).toEqual([]);
 });
 
 // Seed 20261225112 of ranked-failover on sharded:wal-stream.
@@ -218,7 +218,7 @@ test("a replica that was too slow for the limit of the log may refuse reads that
   const kinds = (error: string, ...observed: TraceRecord[]): string[] => {
     const refused = recorded([entry(10, "invoke", {}), entry(90, "fail", { error })]);
     const operations = refused.map((operation) => ({ ...operation, node: "node-3" }));
-    return judged([], observed, raftReadIndex, { calmUntil: Infinity, operations }).map(({ kind }) => kind);
+    return judged([], observed, raftReadIndex, { faultFreeUntil: Infinity, operations }).map(({ kind }) => kind);
   };
   const dropped = (time: number, replica: string) => record(1, time, "node-1", { kind: "slot-dropped", replica });
   expect(kinds("too-stale", dropped(5, "node-3"))).toEqual([]);
@@ -238,17 +238,17 @@ test("a sound cluster carries out an operator's step, or refuses it for a forese
   expect(kinds("already-member", { steps: [step] })).toEqual([]);
   expect(kinds("no-leader", { steps: [{ ...step, until: 35 }] })).toEqual([]);
   expect(kinds("no-leader", {})).toEqual([]);
-  // The person on call may have been quicker.
+  // The operator on call may have been quicker.
   expect(kinds("no-leader", { steps: [step] }, record(1, 20, "operator", { kind: "operator-step" }))).toEqual([]);
   // Seed 20261225090 of long-outages: on a shared disk, that person's step was still under way.
   expect(kinds("no-leader", { steps: [step] }, record(1, 35, "operator", { kind: "operator-begins" }))).toEqual([]);
 });
 
-test("a step is undisturbed if nothing else strikes meanwhile, or shortly before", () => {
+test("a step is undisturbed if nothing else hits meanwhile, or shortly before", () => {
   const report = (fault: Fault, from: number, to: number, hosts = ["node-1"]): FaultReport => ({
     planned: planned(fault),
     fate: "fired",
-    strike: { hosts, primary: false, from: from * SECOND, to: to * SECOND },
+    injection: { hosts, primary: false, from: from * SECOND, to: to * SECOND },
     beyond: false,
   });
   const step: Fault = { kind: "operator", action: "add-node" };
@@ -273,7 +273,7 @@ test("a sound cluster completes a hand-over that it has begun", () => {
   expect(found([begun, leads("node-2", 90)])).toEqual([]);
   expect(found([begun, leads("node-3", 90)])).toEqual(["finding-step-incomplete"]);
   expect(found([begun, leads("node-2", 2 * SECOND)])).toEqual(["finding-step-incomplete"]);
-  // It was refused, a fault struck soon afterwards, or the run ended.
+  // It was refused, a fault hit soon afterwards, or the run ended.
   expect(found([])).toEqual([]);
   expect(found([begun], { steps: [{ ...step, next: SECOND / 2 }] })).toEqual([]);
   expect(found([begun], { time: SECOND / 2 })).toEqual([]);
@@ -336,7 +336,7 @@ test("only a node that is the primary meanwhile answers as the primary", () => {
     const position = positionOf(epoch, 0);
     const history = [entry(from, "invoke", {}), entry(to, "ok", { value: null, node, position })];
     const operations = recorded(history, () => ({ role: role as "primary" | "replica" }));
-    return judged([], roles, walStreamSemi, { operations, calmUntil: 0 }).map(({ kind }) => kind);
+    return judged([], roles, walStreamSemi, { operations, faultFreeUntil: 0 }).map(({ kind }) => kind);
   };
   const wrong = ["answered-by-former-primary"];
   expect(kinds("node-1", 1, [40, 70])).toEqual([]);
@@ -400,7 +400,7 @@ describe("a run", () => {
     "of the baseline keeps its promises although its node is killed and loses power again and again",
     { tags: ["slow"] },
     async () => {
-      let struck = 0;
+      let injected = 0;
       for (let seed = 1; seed <= 25; seed++) {
         const plan = drawPlan(scenario, "single", seed);
         const observed = new ObservedTrace(["version-installed", "get-failed"]);
@@ -412,9 +412,9 @@ describe("a run", () => {
         } = buildWorld(topologyOf(plan), plan, { trace: observed });
         const random = new NamedStream(`${seed}/strikes`);
         const [machine] = cluster.machines.values();
-        for (let strike = 0; strike < 6; strike++) {
+        for (let injection = 0; injection < 6; injection++) {
           simulation.at(random.between(50, 1500) * MILLISECOND, () => {
-            struck++;
+            injected++;
             if (random.chance(1, 2)) machine?.kill();
             else machine?.powerLoss();
             machine?.restart();
@@ -431,7 +431,7 @@ describe("a run", () => {
           findings: [],
         });
       }
-      expect(struck).toBeGreaterThan(50);
+      expect(injected).toBeGreaterThan(50);
     },
   );
 });

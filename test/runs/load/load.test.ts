@@ -10,7 +10,7 @@ import { planSize } from "../../../runs/shrink/items.ts";
 import { shrink } from "../../../runs/shrink/shrink.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 import { answered, planOf, registers, runOn, scripted, type Script } from "../support/scripted.ts";
 
 const SMALL: Load = { rate: 500, keys: 50, warmUp: 50 * MILLISECOND, duration: 200 * MILLISECOND };

@@ -18,7 +18,7 @@ test("the writes on a destroyed disk count as lost, although no read succeeds an
 
 test("a run without final reads does not say that it lost nothing", () => {
   const measured: string[] = [];
-  const run: Partial<MeasuredRun> = { all: [], strikes: [], healedAt: 0 };
+  const run: Partial<MeasuredRun> = { all: [], injections: [], healedAt: 0 };
   durability.measure(run as MeasuredRun, (metric) => void measured.push(metric));
   expect(measured).toEqual([]);
 });
@@ -43,7 +43,7 @@ test("a run can lose more writes than a call can have arguments", () => {
   carryOut("verifier", { op: "read", key: "k" }, null);
   const found = new Map<string, number>();
   const { operations: all } = log;
-  const run: Partial<MeasuredRun> = { all, registers: all, strikes: [], healedAt };
+  const run: Partial<MeasuredRun> = { all, registers: all, injections: [], healedAt };
   durability.measure(run as MeasuredRun, (metric, value) => void found.set(metric, value));
   expect([found.get("lost-writes"), found.get("lost-span")]).toEqual([COUNT, COUNT - 1]);
 });

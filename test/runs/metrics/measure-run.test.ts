@@ -8,7 +8,7 @@ import { measureRun, type MetricsInput } from "../../../runs/metrics/measure-run
 import type { WorldCounters } from "../../../runs/metrics/costs.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recorded } from "../support/recorded.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const COUNTERS: WorldCounters = {
   networkBytes: 1000,
@@ -117,12 +117,12 @@ describe("a run's metrics", () => {
   });
 
   test("include requests during faults, and the time until the next write after losing a primary and after the healing", () => {
-    const strike = { hosts: ["n1"], primary: true, from: 10 * MILLISECOND, to: 30 * MILLISECOND };
-    const lost: FaultReport = { planned: planned({ kind: "kill" }), fate: "fired", beyond: false, strike };
+    const injection = { hosts: ["n1"], primary: true, from: 10 * MILLISECOND, to: 30 * MILLISECOND };
+    const lost: FaultReport = { planned: planned({ kind: "kill" }), fate: "fired", beyond: false, injection };
     const slow = {
       ...lost,
       planned: planned({ kind: "disk-slow", factor: 9 }),
-      strike: { ...strike, to: Infinity, from: 45 * MILLISECOND },
+      injection: { ...injection, to: Infinity, from: 45 * MILLISECOND },
     };
     const done = [
       write("a", 0),
@@ -160,13 +160,13 @@ describe("a run's metrics", () => {
     expect([run["lost-writes"]?.sum, run["lost-span"]?.sum]).toEqual([2, 6 * MILLISECOND]);
     expect(measured([...done, final("c", "k")], healed)["lost-writes"]?.sum).toBe(0);
     expect(measured(done)["lost-writes"]).toBeUndefined();
-    // The first fault of the plan waited for its moment, and struck after the other one.
+    // The first fault of the plan waited for its moment, and hit after the other one.
     const faults = [20, 10].map((at): FaultReport => {
-      const strike = { hosts: ["n1"], primary: true, from: at * MILLISECOND, to: 30 * MILLISECOND };
-      return { planned: planned({ kind: "kill" }), fate: "fired", beyond: false, strike };
+      const injection = { hosts: ["n1"], primary: true, from: at * MILLISECOND, to: 30 * MILLISECOND };
+      return { planned: planned({ kind: "kill" }), fate: "fired", beyond: false, injection };
     });
-    const struck = measured([...done, final("a", "k"), final("x", "other")], { ...healed, faults });
-    expect(ms(struck["lost-time"])).toEqual([1, 7]);
+    const injected = measured([...done, final("a", "k"), final("x", "other")], { ...healed, faults });
+    expect(ms(injected["lost-time"])).toEqual([1, 7]);
   });
 
   test("include the work of machines and the steps of operators", () => {

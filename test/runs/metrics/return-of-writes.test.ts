@@ -7,7 +7,7 @@ import { returnOfWrites } from "../../../runs/metrics/return-of-writes.ts";
 /** Measures the writes of a load whose clients spend half a second on an attempt, after a fault at time 0. */
 function measure(operations: readonly object[], failedAttempts: readonly object[] = []): number[] {
   const load = fullLoad({ rate: 10, duration: 10 * SECOND, retry: 2 * SECOND });
-  const run: unknown = { load, operations, all: [...failedAttempts, ...operations], strikes: [{ from: 0 }] };
+  const run: unknown = { load, operations, all: [...failedAttempts, ...operations], injections: [{ from: 0 }] };
   const values: number[] = [];
   returnOfWrites.measure(run as MeasuredRun, (_metric, value) => void values.push(value));
   return values;

@@ -10,8 +10,8 @@ import { buggyTopologies } from "../../../scenarios/bugs/catalogue.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { topologies } from "../../../topologies/families.ts";
 import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
-import { fitScenario, fittedScenarios, fitToSurvey } from "../../../scenarios/fitted.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
+import { fitScenario, fittedScenarios, fitToProfile } from "../../../scenarios/fitted.ts";
 import { ENGINE_SETTINGS } from "../../../topologies/definition/engine-settings.ts";
 import { hasExtremes } from "../../../topologies/definition/settings.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
@@ -24,7 +24,7 @@ const plansOf = (design: Topology, scenario = drawing, seeds = SEEDS): Plan[] =>
 const design = createBatchingDesign();
 
 describe("a scenario that draws settings", () => {
-  test("keeps the usual values in about half of its plans, and gives most others several extremes", () => {
+  test("keeps the default values in about half of its plans, and gives most others several extremes", () => {
     const counts = plansOf(design).map(({ drawnSettings = [] }) => drawnSettings.length);
     expect(counts.filter((count) => count === 0).length).toBeGreaterThan(35);
     expect(counts.filter((count) => count === 0).length).toBeLessThan(65);
@@ -140,10 +140,10 @@ describe("the built-in designs", () => {
 });
 
 test("a hunt and a replay draw the same plans, although only the hunt has a survey", { tags: ["slow"] }, async () => {
-  const survey = { ...(await surveyDesign(design, { drain: new NodeDrain() })), opensEngine: true };
+  const survey = { ...(await profileDesign(design, { drain: new NodeDrain() })), opensEngine: true };
   for (const scenario of [scenarios.get("hot-key"), fittedScenarios[0]]) {
     const replayed = await fitScenario(scenario, design, () => Promise.resolve(survey));
-    const hunted = SEEDS.slice(0, 8).map((seed) => drawPlan(fitToSurvey(scenario, design, survey), design.id, seed));
+    const hunted = SEEDS.slice(0, 8).map((seed) => drawPlan(fitToProfile(scenario, design, survey), design.id, seed));
     expect(hunted).toEqual(SEEDS.slice(0, 8).map((seed) => drawPlan(replayed, design.id, seed)));
     const places = new Set(hunted.flatMap(({ drawnSettings = [] }) => drawnSettings.map((drawn) => drawn.in)));
     expect(places).toEqual(new Set(scenario.name === "hot-key" ? ["settings"] : ["settings", "engine"]));

@@ -5,7 +5,7 @@ import type { Plan, PlannedOperation, WorkloadKind } from "../../../runs/plans/p
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { WORKLOADS } from "../../../runs/plans/workload-table.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import { faultFreePlan } from "../../../scenarios/profile/profile-plan.ts";
 import { completeTopology } from "../../../topologies/definition/design.ts";
 import { effectOf, type KeyedOperation } from "../../../topologies/operations/effect.ts";
 import { isReadOnly } from "../../../topologies/operations/operation.ts";
@@ -34,7 +34,7 @@ async function findingsOf(example: PlannedOperation, forgets: boolean) {
   const { workload } = definitionOfOperation(example.op);
   const first = definitionOfOperation(WORKLOADS[workload as WorkloadKind].change).example("k", 1, 12);
   const plan: Plan = {
-    ...calmPlan(design),
+    ...faultFreePlan(design),
     clients: [{ name: "client", workload, steps: [first, example].map((operation) => ({ wait: 0, operation })) }],
     healing: { after: 1e9, core: 0 },
   };

@@ -3,7 +3,7 @@ import type { Fault, PlannedFault } from "../../../runs/faults/fault.ts";
 import { listNeeds, removeNeed } from "../../../runs/plans/plan-needs.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { ALL_NODES, machines } from "../../../scenarios/kit.ts";
-import { strike } from "../../../scenarios/schedules/schedule.ts";
+import { inject } from "../../../scenarios/schedules/schedule.ts";
 
 const [STRICT, EXT4] = [{}, { fileSystem: "ext4" }] as const;
 const ALWAYS = { perMillion: 1_000_000 };
@@ -11,10 +11,10 @@ const KILL: Fault = { kind: "kill" };
 const POWER_LOSS: Fault = { kind: "power-loss" };
 const CUT: Fault = { kind: "short-transfer", ...ALWAYS };
 const errorOf = (code: "EIO" | "ENOSPC"): Fault => ({ kind: "disk-error", code, when: "before", ...ALWAYS });
-const planned = (fault: Fault): PlannedFault => strike(1, 1, ALL_NODES, fault);
+const planned = (fault: Fault): PlannedFault => inject(1, 1, ALL_NODES, fault);
 const planWith = (...faults: PlannedFault[]): Plan => ({ ...machines("nvme"), faults }) as unknown as Plan;
 
-test("a power loss meets strict POSIX only on such a disk, and only if it has struck", () => {
+test("a power loss meets strict POSIX only on such a disk, and only if it has hit", () => {
   const plan = planWith(planned(KILL), planned(POWER_LOSS));
   expect(listNeeds(plan, STRICT)).toEqual(["kill-or-network", "power-loss", "strict-posix"]);
   expect(listNeeds(plan, EXT4)).toEqual(["kill-or-network", "power-loss"]);

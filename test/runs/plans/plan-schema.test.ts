@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
-import { drawnWithoutSurvey } from "../../support/scenarios.ts";
+import { drawnWithoutProfile } from "../../support/scenarios.ts";
 import { CASE_SCHEMA, expectationOf, parseCase, type Case } from "../../../runs/plans/case.ts";
 import { PlanError } from "../../../runs/plans/plan-error.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
@@ -24,7 +24,7 @@ const throughJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value
 const DRAWN_KINDS = [...COMMON_FAULTS, ...DISK_FAULTS, ...SHARED_DISK_FAULTS];
 
 /** A plan with every kind of fault that is drawn, and a little of everything else. */
-const struck: Plan = {
+const injected: Plan = {
   ...plan,
   clients: plan.clients.map((client) => ({ ...client, steps: client.steps.slice(0, 5) })),
   faults: [
@@ -45,7 +45,7 @@ const struck: Plan = {
 
 /** Changes the plan at a path such as "clients.0.name". Without a value, removes the field. */
 function altered(path: string, ...value: readonly unknown[]): unknown {
-  const copy = throughJson(struck) as Record<string, unknown>;
+  const copy = throughJson(injected) as Record<string, unknown>;
   const keys = path.split(".");
   let at = copy;
   for (const key of keys.slice(0, -1)) at = at[key] as Record<string, unknown>;
@@ -70,7 +70,7 @@ describe("a plan from a file", () => {
     "is the drawn plan to the letter, for some seeds of every scenario, so it runs in the same way",
     { tags: ["slow"] },
     () => {
-      for (const scenario of drawnWithoutSurvey) {
+      for (const scenario of drawnWithoutProfile) {
         // Any topology will do, because the draws do not depend on it.
         const [topology = "single"] = scenario.expectations.keys();
         for (let seed = 1; seed <= 3; seed++) {
@@ -83,9 +83,9 @@ describe("a plan from a file", () => {
   );
 
   test("may contain every kind of fault that is drawn", () => {
-    expect(new Set(struck.faults.map(({ fault }) => fault.kind))).toEqual(new Set(DRAWN_KINDS));
-    expect(parsePlan(throughJson(struck))).toEqual(struck);
-    const operator = { ...struck.faults[0], fault: { kind: "operator", action: "promote" } };
+    expect(new Set(injected.faults.map(({ fault }) => fault.kind))).toEqual(new Set(DRAWN_KINDS));
+    expect(parsePlan(throughJson(injected))).toEqual(injected);
+    const operator = { ...injected.faults[0], fault: { kind: "operator", action: "promote" } };
     expect(parsePlan(altered("faults", [operator])).faults).toEqual([operator]);
   });
 
@@ -122,8 +122,8 @@ describe("a plan from a file", () => {
     expect(refusal(parsePlan, altered("clients", []))).toMatch(/^clients: /);
   });
 
-  test("is refused if clients on the same machine differ in their patience", () => {
-    const [first, second, ...others] = struck.clients;
+  test("is refused if clients on the same machine differ in their timeout", () => {
+    const [first, second, ...others] = injected.clients;
     const sharing = (timeout: number): unknown =>
       altered("clients", [{ ...first, patience: 5 }, { ...second, machine: "writer", patience: timeout }, ...others]);
     expect(refusal(parsePlan, sharing(5))).toBe("accepted");
@@ -205,7 +205,7 @@ describe("a plan from a file", () => {
   });
 
   test("is either read or refused, whatever is changed in it", { tags: ["slow"] }, () => {
-    const places = placesOf(throughJson(struck)).filter((_, index) => index % 7 === 0 || index < 100);
+    const places = placesOf(throughJson(injected)).filter((_, index) => index % 7 === 0 || index < 100);
     fc.assert(
       fc.property(
         fc.constantFrom(...places),
@@ -229,7 +229,7 @@ describe("a plan from a file", () => {
   test("reaches a verdict if it was accepted, however large its numbers are", { tags: ["slow"] }, async () => {
     const small = drawPlan(register, "single", 3);
     const numbers = [0, 1, 1_000, 1_000_000, Number.MAX_SAFE_INTEGER];
-    for (const [index, planned] of struck.faults.entries()) {
+    for (const [index, planned] of injected.faults.entries()) {
       const { fault } = planned;
       for (const number of numbers) {
         const fields = Object.entries(fault).map(([name, value]: [string, unknown]): [string, unknown] => [

@@ -133,20 +133,20 @@ describe("an expectation that everything holds", () => {
   });
 });
 
-/** Runs with planned faults. `struck` returns how many faults of a class strike in a run. */
-function faulty(runs: number, planned: Record<string, number>, struck: (run: number, name: string) => number) {
+/** Runs with planned faults. `struck` returns how many faults of a class hit in a run. */
+function faulty(runs: number, planned: Record<string, number>, injected: (run: number, name: string) => number) {
   return many(runs).map((one, index) => ({
     ...one,
     faults: Object.entries(planned).map(([name, count]) => ({
       class: name,
       planned: count,
-      fired: struck(index, name),
+      fired: injected(index, name),
     })),
   }));
 }
 
-describe("faults that never strike", () => {
-  test("do not matter if others strike, but are reported once enough were planned", () => {
+describe("faults that never hit", () => {
+  test("do not matter if others hit, but are reported once enough were planned", () => {
     // As in 20 seeds of failover on raft:read-index, where 3 full disks were planned and none made a difference.
     const runs = faulty(40, { kill: 1, "disk-full": 1 }, (_, name) => (name === "kill" ? 1 : 0));
     for (const seeds of [1, 19, 20, 29, 30, 40]) {
@@ -157,7 +157,7 @@ describe("faults that never strike", () => {
     expect(named(30)).toEqual([{ class: "disk-full", planned: 30, fired: 0 }]);
   });
 
-  test("leave the result undecided if no fault strikes, and the report says how many seeds are needed", () => {
+  test("leave the result undecided if no fault is injected, and the report says how many seeds are needed", () => {
     const runs = faulty(20, { kill: 2 }, () => 0);
     expect(judged(holds, runs.slice(0, 5))).toEqual({
       agreement: "undecided",
@@ -174,18 +174,18 @@ describe("faults that never strike", () => {
   });
 
   test("with more seeds, the result can only change from undecided to met", () => {
-    const strike = fc.constantFrom(0, 0, 0, 1);
-    const each = fc.record({ kill: strike, partition: strike, wipe: strike });
+    const injection = fc.constantFrom(0, 0, 0, 1);
+    const each = fc.record({ kill: injection, partition: injection, wipe: injection });
     fc.assert(
-      fc.property(fc.array(each, { minLength: 1, maxLength: 60 }), (strikes) => {
-        const runs = faulty(strikes.length, { kill: 1, partition: 1, wipe: 1 }, (index, name) =>
-          Number(strikes[index]?.[name as "kill"]),
+      fc.property(fc.array(each, { minLength: 1, maxLength: 60 }), (injections) => {
+        const runs = faulty(injections.length, { kill: 1, partition: 1, wipe: 1 }, (index, name) =>
+          Number(injections[index]?.[name as "kill"]),
         );
         const agreements = runs.map((_, index) => judged(holds, runs.slice(0, index + 1)).agreement);
         const first = agreements.indexOf("met");
         expect(agreements.slice(0, Math.max(0, first)).every((agreement) => agreement === "undecided")).toBe(true);
         if (first >= 0) expect(new Set(agreements.slice(first))).toEqual(new Set(["met"]));
-        expect(first >= 0).toBe(strikes.some((run) => Object.values(run).includes(1)));
+        expect(first >= 0).toBe(injections.some((run) => Object.values(run).includes(1)));
       }),
       { seed: 14, numRuns: 200 },
     );

@@ -26,7 +26,7 @@ import {
 const CLIENTS = [clientDoing("client", [write("a", "1"), read("a"), write("b", "2"), read("b")])];
 const HEALING = { after: SECOND, core: 0 };
 
-function striking(fault: PlannedFault["fault"], rest: Partial<PlannedFault> = {}): PlannedFault {
+function injecting(fault: PlannedFault["fault"], rest: Partial<PlannedFault> = {}): PlannedFault {
   const on = { role: "primary", choice: 0 } as const;
   return { at: 5 * MILLISECOND, lasts: 20 * MILLISECOND, duringWrite: false, on, fault, ...rest };
 }
@@ -110,31 +110,31 @@ describe("a run without a violation", () => {
     [
       "the fault is beyond the model",
       scripted(registers),
-      planOf(CLIENTS, { faults: [striking({ kind: "kill" })] }),
+      planOf(CLIENTS, { faults: [injecting({ kind: "kill" })] }),
       never("withheld"),
     ],
     [
       "the design lacks the role",
       scripted(registers),
-      planOf(CLIENTS, { faults: [striking(pause, { on: { role: "coordinator", choice: 0 } })] }),
+      planOf(CLIENTS, { faults: [injecting(pause, { on: { role: "coordinator", choice: 0 } })] }),
       never("no-role", "coordinator"),
     ],
     [
       "the design lacks the action",
       scripted(registers),
-      planOf(CLIENTS, { faults: [striking({ kind: "operator", action: "promote" })] }),
+      planOf(CLIENTS, { faults: [injecting({ kind: "operator", action: "promote" })] }),
       never("no-action", "promote"),
     ],
     [
       "the design lacks the device",
       scripted(registers),
-      planOf(CLIENTS, { faults: [striking({ kind: "lost-locks" })] }),
+      planOf(CLIENTS, { faults: [injecting({ kind: "lost-locks" })] }),
       never("no-target"),
     ],
     [
       "the fault comes too late",
       scripted(registers),
-      planOf(CLIENTS, { faults: [striking(pause, { at: 100 * SECOND })] }),
+      planOf(CLIENTS, { faults: [injecting(pause, { at: 100 * SECOND })] }),
       never("not-due"),
     ],
   ];
@@ -184,8 +184,8 @@ describe("a run without a violation", () => {
     });
   });
 
-  test("holds if one fault struck, and says what became of the other", async () => {
-    const faults = [striking(pause), striking({ kind: "kill" })];
+  test("holds if one fault was injected, and says what became of the other", async () => {
+    const faults = [injecting(pause), injecting({ kind: "kill" })];
     const report = await runOn(scripted(registers), planOf(CLIENTS, { faults, healing: HEALING }));
     expect(conclusionOf(report)).toEqual({ verdict: "holds", gaps: [] });
     expect(report.tested).toEqual({
@@ -204,7 +204,7 @@ describe("a run without a violation", () => {
   });
 
   test("is judged only for foreign values once a fault has gone beyond the model", async () => {
-    const faults = [striking({ kind: "kill" }, { at: 25 * MILLISECOND, lasts: MILLISECOND })];
+    const faults = [injecting({ kind: "kill" }, { at: 25 * MILLISECOND, lasts: MILLISECOND })];
     const { tested } = await runOn(scripted(registers), planOf(CLIENTS, { faults, unbounded: true }));
     expect(tested.promises.map(({ property, status }) => `${property} ${status}`)).toEqual([
       "linearizable beyond-model",

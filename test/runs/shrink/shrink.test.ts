@@ -10,7 +10,7 @@ import type { Scenario } from "../../../runs/scenario.ts";
 import { itemsOf, paceOf, planSize, withItems } from "../../../runs/shrink/items.ts";
 import { shrink, type ShrinkOptions } from "../../../runs/shrink/shrink.ts";
 import { clientDoing, planOf, read, write } from "../support/scripted.ts";
-import { planned } from "../support/struck-cluster.ts";
+import { planned } from "../support/faulty-cluster.ts";
 
 const race = scenarios.get("compaction-race") as Scenario;
 const plan = drawPlan(race, "shared-disk:as-written", 3);

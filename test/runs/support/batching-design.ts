@@ -11,7 +11,7 @@ export const SETTINGS = {
   fixed: 5,
 };
 
-/** A user's store in memory, which forgets the write that fills a batch. With the usual size, no batch ever fills. */
+/** A user's store in memory, which forgets the write that fills a batch. With the default size, no batch ever fills. */
 export function createBatchingDesign(settings: DeclaredSettings = SETTINGS) {
   const design = defineDesign({
     settings,

@@ -69,7 +69,7 @@ export function logStore(options: LogStoreOptions = {}): Topology {
   });
 }
 
-/** One client writes the keys k0 to k19, one every 100 ms. Faults strike even beyond the model. */
+/** One client writes the keys k0 to k19, one every 100 ms. Faults hit even beyond the model. */
 export function writesUnder(...faults: readonly PlannedFault[]): Plan {
   const writes = Array.from({ length: 20 }, (_, step) => write(`k${step}`, `v${step}`));
   const client = clientDoing("writer", writes, { wait: 100 * MILLISECOND });

@@ -5,11 +5,11 @@ import { MILLISECOND } from "../../../host/time.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
-import { calmRequests } from "../../../scenarios/client-traffic/calm-requests.ts";
+import { faultFreeRequests } from "../../../scenarios/client-traffic/fault-free-requests.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { walStreamSemi } from "../../../topologies/wal-stream/wal-stream.ts";
 
-const drawn = drawPlan(calmRequests, walStreamSemi.id, 1);
+const drawn = drawPlan(faultFreeRequests, walStreamSemi.id, 1);
 const [client] = drawn.clients;
 const resting: Plan = {
   ...drawn,

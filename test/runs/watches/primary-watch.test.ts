@@ -45,7 +45,7 @@ test("each takeover starts the first step of each line, and a step that waits to
   expect(answers).toEqual(["a1 node-2 at 1 s", "a2 node-3 at 2 s", "b1 node-2 at 1 s"]);
 });
 
-test("a fault that waits for a step ends at its time 'until', and does not strike afterwards", async () => {
+test("a fault that waits for a step ends at its time 'until', and does not hit afterwards", async () => {
   const pause = { at: 0, lasts: 9 * SECOND, until: 1_500 * MILLISECOND, duringWrite: false, on: ALL_NODES };
   const faults = [1, 2].map((nth) => ({
     ...pause,
@@ -54,7 +54,7 @@ test("a fault that waits for a step ends at its time 'until', and does not strik
   }));
   const { report } = await run([aimed("c", { node: "primary" }, 3 * SECOND)], { faults });
   expect(report.faults.map(({ fate }) => fate)).toEqual(["fired", "not-due"]);
-  expect(report.faults[0].strike.to - report.faultsFrom).toBe(1_500 * MILLISECOND);
+  expect(report.faults[0].injection.to - report.faultsFrom).toBe(1_500 * MILLISECOND);
 });
 
 test("the healing waits for 'notBefore', although the clients are done", async () => {

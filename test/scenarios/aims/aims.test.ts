@@ -6,7 +6,7 @@ import { plainScenarios, scenarios } from "../../../scenarios/catalogue.ts";
 import { RESENT_SCENARIOS } from "../../../scenarios/failures/resent.ts";
 import { withSchedule } from "../../../scenarios/schedules/with-schedule.ts";
 import { SCHEDULED } from "../../../scenarios/definition/variations.ts";
-import { reaches } from "./course.ts";
+import { reaches } from "./schedule.ts";
 import { type Aim, DIRECTED_AIMS } from "./directed.ts";
 import { SCHEDULED_AIMS } from "./scheduled.ts";
 

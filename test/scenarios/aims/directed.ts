@@ -4,7 +4,7 @@ import { RAFT_MARKS as RAFT } from "../../../topologies/raft/core/marks.ts";
 import { SHARDED_MARKS as SHARDED } from "../../../topologies/sharded/marks.ts";
 import { SHARED_DISK_MARKS as SHARED_DISK } from "../../../topologies/shared-disk/marks.ts";
 import { WAL_STREAM_MARKS as WAL_STREAM } from "../../../topologies/wal-stream/marks.ts";
-import { during, type Reached } from "./course.ts";
+import { during, type Reached } from "./schedule.ts";
 
 /** The state that a scenario or a schedule exists to reach. */
 export interface Aim {
@@ -29,7 +29,7 @@ const traces =
 const tracesDuring =
   (kind: string, fault: string): Reached =>
   (run) =>
-    run.struck(fault).some((span) => run.events(kind).some(during(span)));
+    run.injected(fault).some((span) => run.events(kind).some(during(span)));
 
 /** Whether two nodes besides the first primary were promoted. */
 const promotesTwo: Reached = (run) =>
@@ -41,7 +41,7 @@ const RAFT_AIMS = [
   aim("cut-handover", raft, "a node is cut off between the start of a hand-over and its end", (run) =>
     run.marks(RAFT.transfer).some(({ time }) => {
       const end = run.events("became-leader").find((each) => each.time > time)?.time;
-      return end !== undefined && run.struck("partition").some(({ from, to }) => from < end && to > time);
+      return end !== undefined && run.injected("partition").some(({ from, to }) => from < end && to > time);
     }),
   ),
   aim("expired-sessions", raft, "a session expires", traces("client-refused", { code: "session-expired" })),
@@ -60,7 +60,9 @@ const SHARDED_AIMS = [
     run.events("membership-changed").some(({ time, data: { learners, group } }) => {
       const end = run.events("membership-changed", { group }).find((each) => each.time > time)?.time;
       return (
-        learners !== "" && end !== undefined && run.struck("partition").some(({ from, to }) => from < end && to > time)
+        learners !== "" &&
+        end !== undefined &&
+        run.injected("partition").some(({ from, to }) => from < end && to > time)
       );
     }),
   ),
@@ -102,7 +104,7 @@ const SHARDED_AIMS = [
 const [async, semi] = ["wal-stream:async", "wal-stream:semi"];
 const OTHER_AIMS = [
   aim("alternating-outages", "wal-stream:standby", "each node accepts writes while the other is away", (run) => {
-    const outages = ["kill", "power-loss", "pause", "partition"].flatMap((fault) => run.struck(fault));
+    const outages = ["kill", "power-loss", "pause", "partition"].flatMap((fault) => run.injected(fault));
     const writes = run.events("client-answered", { op: "write" });
     const served = outages.filter((away) =>
       writes.some((write) => write.data["node"] !== away.host && during(away)(write)),

@@ -11,7 +11,7 @@ import { stretchedProcedure } from "../../../scenarios/schedules/stretched-proce
 import { tornWrites } from "../../../scenarios/schedules/torn-writes.ts";
 import { RAFT_MARKS } from "../../../topologies/raft/core/marks.ts";
 import { SHARDED_MARKS } from "../../../topologies/sharded/marks.ts";
-import { during, type Reached } from "./course.ts";
+import { during, type Reached } from "./schedule.ts";
 import { aim, type Aim } from "./directed.ts";
 
 const of = (schedule: Schedule, ...aims: Aim[]) => aims.map((each) => ({ ...each, schedule }));
@@ -19,10 +19,10 @@ const of = (schedule: Schedule, ...aims: Aim[]) => aims.map((each) => ({ ...each
 const outlastsTakeover =
   (kind: string, takeover: string): Reached =>
   (run) =>
-    run.faults.some(({ planned: { fault, lasts }, fate, strike }) => {
-      if (fault.kind !== kind || fate !== "fired" || strike?.primary !== true) return false;
-      const to = strike.from + ("delay" in fault ? fault.delay : lasts);
-      return run.events(takeover).some(during({ from: strike.from, to }));
+    run.faults.some(({ planned: { fault, lasts }, fate, injection }) => {
+      if (fault.kind !== kind || fate !== "fired" || injection?.primary !== true) return false;
+      const to = injection.from + ("delay" in fault ? fault.delay : lasts);
+      return run.events(takeover).some(during({ from: injection.from, to }));
     });
 
 /** Each aim names a scenario that draws the schedule, whose cluster and clients it then has. */
@@ -31,7 +31,7 @@ export const SCHEDULED_AIMS: readonly (Aim & { readonly schedule: Schedule })[] 
     clocksAtTheirLimit,
     aim("raft-chaos", "raft:lease", "a leader answers under its lease after late answers have ceased", (run) =>
       run
-        .struck("partition")
+        .injected("partition")
         .some((cut) => run.events("lease-read").some((read) => read.host === cut.host && during(cut)(read))),
     ),
     aim(
@@ -39,7 +39,7 @@ export const SCHEDULED_AIMS: readonly (Aim & { readonly schedule: Schedule })[] 
       "wal-stream:async",
       "a replica that is cut off answers, and then finds itself too stale",
       (run) =>
-        run.struck("partition").some((cut) => {
+        run.injected("partition").some((cut) => {
           const has = (kind: string, fields = {}) =>
             run
               .events(kind, { node: cut.host, ...fields })
@@ -114,7 +114,7 @@ export const SCHEDULED_AIMS: readonly (Aim & { readonly schedule: Schedule })[] 
       "sharded:read-index",
       "a coordinator resumes what its successor has taken up and not finished",
       (run) =>
-        run.struck("pause").some((pause) =>
+        run.injected("pause").some((pause) =>
           run
             .events("shard-change-began")
             .filter(during(pause))

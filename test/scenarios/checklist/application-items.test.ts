@@ -11,21 +11,21 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import type { Scenario } from "../../../runs/scenario.ts";
-import { surveyApplication } from "../../../scenarios/survey/application-survey.ts";
+import { profileApplication } from "../../../scenarios/profile/application-profile.ts";
 import {
   listInterleavingItems,
   listKillItems,
   listLostReplyItems,
 } from "../../../scenarios/checklist/application-items.ts";
-import { Course } from "../../../scenarios/checklist/course.ts";
+import { ItemPlan } from "../../../scenarios/checklist/item-plan.ts";
 import type { Item } from "../../../scenarios/checklist/item.ts";
 import { NamedStream } from "../../../sim/random.ts";
 import { defineWorkload } from "../../../library/workloads/index.ts";
 import { checklistScenarioOf, listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
 import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
 import { defineScenario } from "../../../scenarios/definition/define-scenario.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
-import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
+import { faultFreePlan } from "../../../scenarios/profile/profile-plan.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
 
@@ -123,20 +123,20 @@ function createShop(increment: Increment, applications = ["app"], databases = ["
 
 const planOf = ({ scenario, seed }: ChecklistItem) => drawPlan(scenario, "shop", seed);
 
-let correct: ReturnType<typeof surveyDesign> | undefined;
+let correct: ReturnType<typeof profileDesign> | undefined;
 
-async function surveyCorrectShop() {
+async function profileCorrectShop() {
   const design = createShop("correct", ["app1", "app2"]);
-  const survey = await (correct ??= surveyDesign(design, thisThread));
-  return { design, survey, items: listChecklist(design, survey, 1) };
+  const profile = await (correct ??= profileDesign(design, thisThread));
+  return { design, profile, items: listChecklist(design, profile, 1) };
 }
 
-/** All shops have the same database, so only their applications need a survey of their own. */
-async function surveyShop(design: Topology) {
-  const application = await surveyApplication(design, (parts, observers) =>
-    runPlanOn(design, { ...calmPlan(design), ...parts }, { ...thisThread, ...observers, runsOnce: true }),
+/** All shops have the same database, so only their applications need a profile of their own. */
+async function profileShop(design: Topology) {
+  const application = await profileApplication(design, (parts, observers) =>
+    runPlanOn(design, { ...faultFreePlan(design), ...parts }, { ...thisThread, ...observers, runsOnce: true }),
   );
-  const items = listChecklist(design, { ...(await surveyCorrectShop()).survey, application }, 1);
+  const items = listChecklist(design, { ...(await profileCorrectShop()).profile, application }, 1);
   const runFirst = (wanted: string) => runQuickly(design, planOf(items.find(({ kind }) => kind === wanted)));
   return { application, items, runFirst };
 }
@@ -150,25 +150,25 @@ const OF_APPLICATION = [
 ];
 
 test("applications that write a log file are no replicas of their database", async () => {
-  const { design, survey, items } = await surveyCorrectShop();
-  expect(survey.application).toMatchObject({ applications: ["app1", "app2"], replicas: 1 });
+  const { design, profile, items } = await profileCorrectShop();
+  expect(profile.application).toMatchObject({ applications: ["app1", "app2"], replicas: 1 });
   const kinds = [...new Set(items.map(({ kind }) => kind))];
   expect(kinds.toSorted()).toEqual([...OF_APPLICATION, "check-contention"].toSorted());
-  const tried = huntSchedule(design, survey).tried.map(({ name }) => name);
+  const tried = huntSchedule(design, profile).tried.map(({ name }) => name);
   for (const name of ["competing-operations", "storage-faults"]) expect(tried).not.toContain(name);
 });
 
 test("the items of the storage know only the files of the database, and inject faults only there", async () => {
-  const { design, survey } = await surveyCorrectShop();
-  expect(JSON.stringify([survey.storage, survey.phases])).not.toContain(".log");
-  const scenario = fitToDesign(checklistScenarioOf("check-write", design, survey), design);
+  const { design, profile } = await profileCorrectShop();
+  expect(JSON.stringify([profile.storage, profile.phases])).not.toContain(".log");
+  const scenario = fitToDesign(checklistScenarioOf("check-write", design, profile), design);
   const { verdict, faults } = await runQuickly(design, drawPlan(scenario, "shop", 0));
   expect(verdict).toBe("holds");
-  expect(new Set(faults.flatMap(({ strike }) => strike?.hosts))).toEqual(new Set(["db"]));
+  expect(new Set(faults.flatMap(({ injection }) => injection?.hosts))).toEqual(new Set(["db"]));
 });
 
 test("a correct application passes its items, which are ordinary plans, and every fault is injected", async () => {
-  const { design, items } = await surveyCorrectShop();
+  const { design, items } = await profileCorrectShop();
   for (const item of items.filter(({ kind }) => OF_APPLICATION.includes(kind))) {
     const { verdict, faults } = await runQuickly(design, parsePlan(JSON.parse(JSON.stringify(planOf(item)))));
     const fates = [...new Set(faults.map(({ fate }) => fate))];
@@ -180,18 +180,18 @@ test("a built-in scenario asks for another machine than the database's, and a us
   const design = createShop("correct");
   const drawFitted = (scenario: Scenario) => drawPlan(fitToDesign(scenario, design), "shop", 1);
   const [fault, on] = [{ kind: "pause" }, { role: "replica", choice: 0 }] as const;
-  const plan = { ...calmPlan(design), faults: [{ at: 0, lasts: 1_000, duringWrite: false, on, fault }] };
+  const plan = { ...faultFreePlan(design), faults: [{ at: 0, lasts: 1_000, duringWrite: false, on, fault }] };
   const builtIn = drawFitted(defineScenario({ name: "paused", summary: "", expectations: [], plan: () => plan }));
   const own = drawFitted(completeScenario({ plan: { clients: plan.clients, faults: plan.faults } }));
-  const strikeWith = async (drawn: Plan) => (await runQuickly(design, parsePlan(drawn))).faults[0].strike?.hosts;
-  expect([await strikeWith(builtIn), await strikeWith(own)]).toEqual([["app"], ["db"]]);
+  const injectWith = async (drawn: Plan) => (await runQuickly(design, parsePlan(drawn))).faults[0].injection?.hosts;
+  expect([await injectWith(builtIn), await injectWith(own)]).toEqual([["app"], ["db"]]);
 });
 
 test("a database with replicas gets the items of a cluster, whose faults spare the application", async () => {
-  const { application, runFirst } = await surveyShop(createShop("correct", ["app"], ["db", "db2"]));
+  const { application, runFirst } = await profileShop(createShop("correct", ["app"], ["db", "db2"]));
   expect(application).toMatchObject({ applications: ["app"], replicas: 2 });
   const { faults } = await runFirst("check-lagging-replica");
-  expect(faults.map(({ strike }) => strike?.hosts.join())).toEqual([
+  expect(faults.map(({ injection }) => injection?.hosts.join())).toEqual([
     expect.stringMatching(/^db2?$/),
     expect.stringMatching(/^db2?$/),
   ]);
@@ -204,14 +204,14 @@ test.each<[Increment, number, string]>([
   ["two steps", 2, "check-killed-application"],
   ["trusted lease", 4, "check-paused-application"],
 ])("the mistake '%s', with %i requests, fails the first item of %s", async (increment, requests, wanted) => {
-  const { application, runFirst } = await surveyShop(createShop(increment, ["app1", "app2"]));
+  const { application, runFirst } = await profileShop(createShop(increment, ["app1", "app2"]));
   expect(application?.changes[0]).toEqual({ op: "increment", isPrepared: false, requests });
   expect((await runFirst(wanted)).verdict).toBe("violated");
 });
 
 test("a connection that leaks at each failed request empties the pool in the second item for lost replies", async () => {
   const design = createShop("leaking pool");
-  const items = (await surveyShop(design)).items.filter(({ kind }) => kind === "check-lost-reply");
+  const items = (await profileShop(design)).items.filter(({ kind }) => kind === "check-lost-reply");
   const verdicts = [];
   for (const item of items.slice(0, 2)) verdicts.push((await runQuickly(design, planOf(item))).verdict);
   expect(verdicts).toEqual(["holds", "violated"]);
@@ -220,22 +220,22 @@ test("a connection that leaks at each failed request empties the pool in the sec
 test.each([
   ["check-killed-application", "kill"],
   ["check-paused-application", "pause"],
-])("%s strikes a worker with a program of its own at each request for a job", async (wanted, fault) => {
+])("%s hits a worker with a program of its own at each request for a job", async (wanted, fault) => {
   const design = createShop("with a job", ["app", "worker"]);
-  const { application, items } = await surveyShop(design);
+  const { application, items } = await profileShop(design);
   expect(application?.jobs).toMatchObject([{ change: { op: "increment" }, requests: 3, surplus: 2 }]);
   const plans = items.filter(({ kind, stage }) => kind === wanted && stage === "opening").map(planOf);
   const { faults } = await runQuickly(
     design,
     plans.find((plan) => plan.faults[0].trigger?.there === true),
   );
-  expect(faults.map(({ planned, strike }) => [planned.fault.kind, planned.trigger?.nth, strike?.hosts])).toEqual(
+  expect(faults.map(({ planned, injection }) => [planned.fault.kind, planned.trigger?.nth, injection?.hosts])).toEqual(
     [3, 4, 5].map((nth) => [fault, nth, ["worker"]]),
   );
 });
 
 test("the first items try every route, the kills only once, and the later items try each other request once", async () => {
-  const { design, survey } = await surveyCorrectShop();
+  const { design, profile } = await profileCorrectShop();
   const changes = [
     ...[5, 3, 2, 4, 1].map((requests, place) => ({ op: `route${place}`, isPrepared: false, requests })),
     { op: "route0", isPrepared: true, requests: 4 },
@@ -243,15 +243,15 @@ test("the first items try every route, the kills only once, and the later items 
   ];
   const operations = Object.fromEntries(changes.map(({ op }) => [op, {}]));
   const subject = {
-    ...survey,
-    application: { ...survey.application, changes },
+    ...profile,
+    application: { ...profile.application, changes },
     design: { ...design, workload: defineWorkload({ operations, check: () => [] }) },
   };
   const listPlaces = (items: readonly Item[]) =>
     items.map((item) => {
-      const course = new Course(subject.design, subject, new NamedStream("course"));
-      item.plan(course);
-      return course
+      const builder = new ItemPlan(subject.design, subject, new NamedStream("course"));
+      item.plan(builder);
+      return builder
         .finish()
         .faults.map(({ fault, trigger }) => ("reply" in fault ? fault.reply : trigger).nth)
         .join("");
@@ -262,13 +262,13 @@ test("the first items try every route, the kills only once, and the later items 
 });
 
 test("a fault of a reply names the message that it has affected, so that a story can show it", async () => {
-  const { runFirst } = await surveyShop(createShop("correct"));
+  const { runFirst } = await profileShop(createShop("correct"));
   const { faults } = await runFirst("check-lost-reply");
-  expect(faults[0].strike?.messages).toMatchObject([{ only: { from: "db", to: "app", lost: true } }]);
+  expect(faults[0].injection?.messages).toMatchObject([{ only: { from: "db", to: "app", lost: true } }]);
 });
 
 test("a run is decided although the kill of the only application leaves each competing change unknown", async () => {
-  const { runFirst } = await surveyShop(createShop("correct"));
+  const { runFirst } = await profileShop(createShop("correct"));
   expect((await runFirst("check-killed-application")).data.state).toBe("safe");
 });
 
@@ -276,10 +276,10 @@ test("a client program is the application, and gets a fault after each of its re
   const folder = folderWith({ "client.cjs": createClient("trusted lease"), "db.cjs": DATABASE });
   const clientProgram = { program: join(folder, "client.cjs"), operations: ["increment", "read-counter"] } as const;
   const options = { nodes: ["db"], port: 80, clientProgram };
-  const { runFirst } = await surveyShop(checkedTopology("shop", serverDesign(join(folder, "db.cjs"), options)));
+  const { runFirst } = await profileShop(checkedTopology("shop", serverDesign(join(folder, "db.cjs"), options)));
   const killed = await runFirst("check-killed-application");
   expect(killed.verdict).toBe("holds");
-  expect(killed.faults.map(({ planned, fate, strike }) => [planned.trigger?.nth, fate, strike?.hosts])).toEqual(
+  expect(killed.faults.map(({ planned, fate, injection }) => [planned.trigger?.nth, fate, injection?.hosts])).toEqual(
     [4, 3, 2, 1].map((nth) => [nth, "fired", ["writer"]]),
   );
   expect((await runFirst("check-paused-application")).verdict).toBe("violated");

@@ -11,8 +11,8 @@ import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { topologies } from "../../../topologies/families.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign, type DesignSurvey } from "../../../scenarios/survey/design-survey.ts";
-import { fitToSurvey } from "../../../scenarios/fitted.ts";
+import { profileDesign, type DesignProfile } from "../../../scenarios/profile/design-profile.ts";
+import { fitToProfile } from "../../../scenarios/fitted.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
 import { ADAPTER_CHECK_KEYS } from "../../../topologies/definition/real-program.ts";
 import type { Topology } from "../../../topologies/definition/topology.ts";
@@ -72,13 +72,13 @@ const sourceWith = (flaw: string) => `
 const createStore = (flaw = "", options = {}) =>
   checkedTopology("store", designOf(sourceWith(flaw), { gracefulStop: true, ...options }));
 
-let surveyed: ReturnType<typeof surveyDesign> | undefined;
-const surveyCorrectStore = () => (surveyed ??= surveyDesign(createStore(), thisThread));
+let profiled: ReturnType<typeof profileDesign> | undefined;
+const profileCorrectStore = () => (profiled ??= profileDesign(createStore(), thisThread));
 
 const planOf = ({ scenario, seed }: Pick<ChecklistItem, "scenario" | "seed">) => drawPlan(scenario, "store", seed);
 
-test("the survey tells the calls of a write from those of a compaction, a stop and a slow timer", async () => {
-  const phases = (await surveyCorrectStore()).phases?.phases ?? [];
+test("the profile tells the calls of a write from those of a compaction, a stop and a slow timer", async () => {
+  const phases = (await profileCorrectStore()).phases?.phases ?? [];
   const changes = phases.map(({ kind, points }) => [
     kind,
     points.filter(({ isChange, isRepeat }) => isChange && !isRepeat).map((point) => point.kind.call),
@@ -95,8 +95,8 @@ test("the survey tells the calls of a write from those of a compaction, a stop a
 });
 
 test("one item of every cheap kind comes first, and the first seed chooses the order and the details of the others", async () => {
-  const [design, survey] = [createStore(), await surveyCorrectStore()];
-  const [one, other] = [1, 2].map((seed) => listChecklist(design, survey, seed));
+  const [design, profile] = [createStore(), await profileCorrectStore()];
+  const [one, other] = [1, 2].map((seed) => listChecklist(design, profile, seed));
   const kinds = new Set(one.map(({ kind }) => kind).filter((kind) => kind !== "check-many-keys"));
   // The declared stop comes before them all.
   expect(new Set(one.slice(1, 1 + kinds.size).map(({ kind }) => kind))).toEqual(kinds);
@@ -111,7 +111,7 @@ test("one item of every cheap kind comes first, and the first seed chooses the o
 });
 
 test("the stop that the adapter asks for comes first, then the items by what a failure needs, and the costly ones last", async () => {
-  const [first, ...items] = listChecklist(createStore(), await surveyCorrectStore(), 1);
+  const [first, ...items] = listChecklist(createStore(), await profileCorrectStore(), 1);
   expect(first.kind).toBe("check-stop");
   const listNeeds = (wanted: string) => items.flatMap(({ stage, needs }) => (stage === wanted ? needs : []));
   for (const stage of ["first-round", "rest"])
@@ -123,7 +123,7 @@ test("the stop that the adapter asks for comes first, then the items by what a f
 });
 
 test("only an item whose question needs a power loss has one", async () => {
-  for (const item of listChecklist(createStore(), await surveyCorrectStore(), 1)) {
+  for (const item of listChecklist(createStore(), await profileCorrectStore(), 1)) {
     const kinds = planOf(item).faults.map(({ fault }) => fault.kind);
     const needsLoss = ["power-loss", "strict-posix"].includes(item.needs) || kinds.includes("sync-failure");
     expect([item.kind, item.seed, kinds.includes("power-loss")]).toEqual([item.kind, item.seed, needsLoss]);
@@ -132,7 +132,7 @@ test("only an item whose question needs a power loss has one", async () => {
 
 test("a folder that the first start does not sync fails only items about that start", async () => {
   const design = createStore("recovery without folder");
-  const items = listChecklist(design, await surveyCorrectStore(), 1);
+  const items = listChecklist(design, await profileCorrectStore(), 1);
   const write = items.find(({ kind }) => kind === "check-write");
   const plan = planOf(write);
   const untilFirstLoss = { ...plan, faults: plan.faults.slice(0, 1) };
@@ -143,10 +143,10 @@ test("a folder that the first start does not sync fails only items about that st
 });
 
 test("an item is an ordinary plan, which its scenario and its seed give again", async () => {
-  const [design, survey] = [createStore(), await surveyCorrectStore()];
-  for (const item of listChecklist(design, survey, 7)) {
+  const [design, profile] = [createStore(), await profileCorrectStore()];
+  for (const item of listChecklist(design, profile, 7)) {
     const text = JSON.stringify(planOf(item));
-    const scenario = fitToSurvey(scenarios.get(item.kind), design, survey);
+    const scenario = fitToProfile(scenarios.get(item.kind), design, profile);
     expect(JSON.stringify(planOf({ scenario, seed: item.seed }))).toBe(text);
     expect(parsePlan(JSON.parse(text)).scenario).toBe(item.kind);
   }
@@ -154,29 +154,29 @@ test("an item is an ordinary plan, which its scenario and its seed give again", 
 
 test("items have no crash that the design does not tolerate, and a model has no items", async () => {
   const design = createStore("", { faultModel: tolerates("kill") });
-  const plans = listChecklist(design, await surveyCorrectStore(), 1).map(planOf);
+  const plans = listChecklist(design, await profileCorrectStore(), 1).map(planOf);
   expect(new Set(plans.flatMap(({ faults }) => faults.map(({ fault }) => fault.kind)))).toEqual(
     new Set(["kill", "graceful-stop", "disk-error", "disk-full", "sync-failure"]),
   );
   const model = topologies.get("single");
-  const survey = await surveyDesign(model, thisThread);
-  expect(listChecklist(model, survey, 1)).toEqual([]);
-  expect(() => planOf({ scenario: fitToSurvey(scenarios.get("check-write"), model, survey), seed: 1 })).toThrow(
+  const profile = await profileDesign(model, thisThread);
+  expect(listChecklist(model, profile, 1)).toEqual([]);
+  expect(() => planOf({ scenario: fitToProfile(scenarios.get("check-write"), model, profile), seed: 1 })).toThrow(
     PlanError,
   );
 });
 
 test("an adapter that shortens its values gets no items for sizes, because those would pass without testing any", async () => {
-  const items = listChecklist(createStore("", { shortValues: true }), await surveyCorrectStore(), 1);
+  const items = listChecklist(createStore("", { shortValues: true }), await profileCorrectStore(), 1);
   expect(items.filter(({ kind }) => kind === "check-large-values")).toEqual([]);
   expect(planOf(items.find(({ kind }) => kind === "check-full-disk")).faults[0].fault).toMatchObject({
     code: "ENOSPC",
   });
 });
 
-test("a correct store passes, although it refuses the largest values, and every fault strikes", async () => {
+test("a correct store passes, although it refuses the largest values, and every fault hits", async () => {
   const design = createStore();
-  const all = listChecklist(design, await surveyCorrectStore(), 1);
+  const all = listChecklist(design, await profileCorrectStore(), 1);
   const items = THOROUGH ? all : all.filter(({ kind }, place) => kind !== "check-many-keys" && place % 4 === 0);
   for (const item of items) {
     const { verdict, faults } = await runQuickly(design, planOf(item));
@@ -199,14 +199,14 @@ test.each([
   ["16 bits", "check-large-values"],
   ...(THOROUGH ? [["2,048 keys", "check-many-keys"]] : []),
 ])("the flaw '%s' fails an item of %s", async (flaw, wanted) => {
-  expect(await findFirstViolation(createStore(flaw), await surveyCorrectStore(), wanted)).toBeDefined();
+  expect(await findFirstViolation(createStore(flaw), await profileCorrectStore(), wanted)).toBeDefined();
 });
 
 test("a fault that the adapter adds is injected in the first run", async () => {
   const design = createStore("", { faultModel: tolerates(...COMMON_FAULTS, "bit-rot", "disk-full", "suspend") });
-  const items = listChecklist(design, await surveyCorrectStore(), 1).slice(0, 2);
+  const items = listChecklist(design, await profileCorrectStore(), 1).slice(0, 2);
   const reports = [await runQuickly(design, planOf(items[0])), await runQuickly(design, planOf(items[1]))];
-  const injected = reports.flatMap(({ faults }) => faults.filter(({ strike }) => strike !== undefined));
+  const injected = reports.flatMap(({ faults }) => faults.filter(({ injection }) => injection !== undefined));
   expect(injected.map(({ planned }) => planned.fault.kind)).toEqual(
     expect.arrayContaining(["bit-rot", "disk-full", "suspend"]),
   );
@@ -217,8 +217,8 @@ test("an action is interrupted at its disk calls, and fails only if it rewrites 
     (await ask(node, ({ http }) => http("POST", "/")))?.status === 200;
   const [correct, flawed] = ["", "action in place"].map((flaw) => createStore(flaw, { actions: { compact } }));
   const kind = "check-interrupted-action";
-  const survey = await surveyDesign(correct, thisThread);
-  const kills = listChecklist(correct, survey, 1).filter(
+  const profile = await profileDesign(correct, thisThread);
+  const kills = listChecklist(correct, profile, 1).filter(
     (item) => item.kind === kind && item.needs === "kill-or-network",
   );
   const calls = [];
@@ -229,7 +229,7 @@ test("an action is interrupted at its disk calls, and fails only if it rewrites 
     calls.push(kill.planned.trigger.step["call"]);
   }
   expect(new Set(calls)).toEqual(new Set(["open", "pwrite", "fsync", "rename"]));
-  expect(await findFirstViolation(flawed, await surveyDesign(flawed, thisThread), kind)).toBeDefined();
+  expect(await findFirstViolation(flawed, await profileDesign(flawed, thisThread), kind)).toBeDefined();
 });
 
 const remove: AdapterMethod<"delete"> = async ({ key }, { http }) =>
@@ -240,15 +240,15 @@ test(
   { tags: ["long"] },
   async () => {
     const [correct, flawed] = ["", "empty"].map((flaw) => createStore(flaw, { delete: remove }));
-    const survey = await surveyDesign(correct, thisThread);
-    expect(await findFirstViolation(correct, survey, "check-large-values")).toBeUndefined();
-    expect(await findFirstViolation(flawed, survey, "check-large-values")).toBeDefined();
+    const profile = await profileDesign(correct, thisThread);
+    expect(await findFirstViolation(correct, profile, "check-large-values")).toBeUndefined();
+    expect(await findFirstViolation(flawed, profile, "check-large-values")).toBeDefined();
   },
 );
 
 test("the end of a run reads no key of the adapter check, whose deletion may have failed", async () => {
   const design = createStore("", { delete: remove });
-  const items = listChecklist(design, await surveyDesign(design, thisThread), 1);
+  const items = listChecklist(design, await profileDesign(design, thisThread), 1);
   const clients = items.filter(({ kind }) => kind === "check-large-values").flatMap((item) => planOf(item).clients);
   const [key] = ADAPTER_CHECK_KEYS;
   expect(clients.flatMap(({ steps }) => steps.map(({ operation }) => operation))).toContainEqual({ op: "delete", key });
@@ -260,12 +260,12 @@ test(
   { tags: ["long"] },
   async () => {
     const design = createStore("compaction in place");
-    expect(await findFirstViolation(design, await surveyDesign(design, thisThread), "check-compaction")).toBeDefined();
+    expect(await findFirstViolation(design, await profileDesign(design, thisThread), "check-compaction")).toBeDefined();
   },
 );
 
-async function findFirstViolation(design: Topology, survey: DesignSurvey, wanted: string) {
-  for (const item of listChecklist(design, survey, 1).filter(({ kind }) => kind === wanted))
+async function findFirstViolation(design: Topology, profile: DesignProfile, wanted: string) {
+  for (const item of listChecklist(design, profile, 1).filter(({ kind }) => kind === wanted))
     if ((await runQuickly(design, planOf(item))).verdict === "violated") return item;
   return undefined;
 }

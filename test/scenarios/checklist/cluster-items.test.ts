@@ -14,8 +14,8 @@ import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
 import { listChecklist, type ChecklistItem } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign, type DesignSurvey, type SurveyedDesign } from "../../../scenarios/survey/design-survey.ts";
-import { calmPlan } from "../../../scenarios/survey/survey-plan.ts";
+import { profileDesign, type DesignProfile, type ProfiledDesign } from "../../../scenarios/profile/design-profile.ts";
+import { faultFreePlan } from "../../../scenarios/profile/profile-plan.ts";
 import { primaryCrash } from "../../../scenarios/hazards/primary-reads.ts";
 import { RetainedTrace } from "../../../sim/trace.ts";
 import { COMMON_FAULTS, tolerates } from "../../../topologies/definition/fault-model.ts";
@@ -79,13 +79,13 @@ function createPair(copiesAll: boolean, options: Partial<ServerOptions> = {}) {
   return checkedTopology("pair", design);
 }
 
-let pairSurvey: Promise<DesignSurvey> | undefined;
-const surveyPair = () => (pairSurvey ??= surveyDesign(createPair(true), thisThread));
+let pairProfile: Promise<DesignProfile> | undefined;
+const profilePair = () => (pairProfile ??= profileDesign(createPair(true), thisThread));
 
 test("a switchover that works only once meets a replica that has missed writes", { tags: ["long"] }, async () => {
-  const survey = await surveyPair();
+  const profile = await profilePair();
   const runFirstItems = async (design: Topology, kinds: readonly string[]) => {
-    const items = listChecklist(design, survey, 1);
+    const items = listChecklist(design, profile, 1);
     const verdicts = [];
     for (const { scenario, seed } of kinds.map((wanted) => items.find(({ kind }) => kind === wanted) as ChecklistItem))
       verdicts.push((await runQuickly(design, drawPlan(scenario, "pair", seed))).verdict);
@@ -98,10 +98,10 @@ test("a switchover that works only once meets a replica that has missed writes",
 
 test("the replica that lags is one that clients ask, and no monitor beside it", async () => {
   const design = createPair(true, { nodes: ["monitor", "n0", "n1", "witness"], clients: ["n0", "n1"] });
-  const items = listChecklist(design, await surveyPair(), 1);
+  const items = listChecklist(design, await profilePair(), 1);
   const lagging = [];
   for (const { scenario, seed } of items.filter(({ kind }) => kind === "check-lagging-replica"))
-    lagging.push((await runQuickly(design, drawPlan(scenario, "pair", seed))).faults[0]?.strike?.hosts);
+    lagging.push((await runQuickly(design, drawPlan(scenario, "pair", seed))).faults[0]?.injection?.hosts);
   expect(lagging).toEqual([["n1"], ["n1"], ["n1"], ["n1"]]);
 });
 
@@ -113,7 +113,7 @@ test("a node that serves no clients is no replica in any scenario", async () => 
     clients: drawn.clients.filter(({ name }) => name === "scattered"),
     faults: drawn.faults.slice(0, 1),
   };
-  expect((await runQuickly(design, plan)).faults[0]?.strike?.hosts).toEqual(["n1"]);
+  expect((await runQuickly(design, plan)).faults[0]?.injection?.hosts).toEqual(["n1"]);
 });
 
 test("clients still write when a replica has been away for as long as the leader will be", () => {
@@ -130,7 +130,7 @@ test("clients still write when a replica has been away for as long as the leader
 const WITH_CLIENT_PROGRAM = {
   faultModel: tolerates("partition"),
   wasiProgram: { hasClientProgram: true },
-} as SurveyedDesign;
+} as ProfiledDesign;
 
 test("while the leader is cut off, one client program writes new keys and another reads each of them", () => {
   const { faults, clients } = drawFirstItem("check-isolated-leader", WITH_CLIENT_PROGRAM, { nodes: 3 });
@@ -161,7 +161,7 @@ test("a step that is aimed at the leader reaches it, also in a case of an earlie
     aim,
     operation: { op: "read", key: `k${key}` } as const,
   }));
-  const plan: Plan = { ...calmPlan(design), clients: [{ name: "client", workload: "register", steps }] };
+  const plan: Plan = { ...faultFreePlan(design), clients: [{ name: "client", workload: "register", steps }] };
   const countRefusals = async (given: Plan) => {
     const trace = new RetainedTrace();
     await runQuickly(design, given, { trace });
@@ -173,17 +173,17 @@ test("a step that is aimed at the leader reaches it, also in a case of an earlie
   expect(await countRefusals(parseCase(released).plan)).toBe(0);
 });
 
-test("the survey tells the messages of the usual work by their direction and by the role of the node", async () => {
-  const { messagePoints = [] } = await surveyPair();
+test("the profile tells the messages of the usual work by their direction and by the role of the node", async () => {
+  const { messagePoints = [] } = await profilePair();
   expect(messagePoints.filter(({ message, phase }) => message === "POST /" && phase === "work")).toMatchObject([
     { edge: "sent", role: "primary" },
     { edge: "delivered", role: "replica" },
   ]);
 });
 
-test("one item for each kind of call and of fault strikes a follower, at which clients then read", async () => {
+test("one item for each kind of call and of fault hits a follower, at which clients then read", async () => {
   const design = createPair(true);
-  const items = listChecklist(design, await surveyPair(), 1).filter(({ kind }) => kind === "check-io-error");
+  const items = listChecklist(design, await profilePair(), 1).filter(({ kind }) => kind === "check-io-error");
   const aims = items.map(({ scenario, seed, onOneNode }) => {
     const { faults, clients } = drawPlan(scenario, design.id, seed);
     const { on, trigger } = faults.find(({ fault }) => fault.kind === "disk-error") as PlannedFault;
@@ -202,22 +202,22 @@ test("one item for each kind of call and of fault strikes a follower, at which c
   expect(aims.some(({ mayBeLone }) => mayBeLone)).toBe(true);
 });
 
-test("the hunt of a cluster begins with its replication, and needs no survey of its disks for that", async () => {
+test("the hunt of a cluster begins with its replication, and needs no profile of its disks for that", async () => {
   const design = createPair(true);
-  const survey = await surveyPair();
-  const listOpening = (given: DesignSurvey) =>
+  const profile = await profilePair();
+  const listOpening = (given: DesignProfile) =>
     listChecklist(design, given, 1)
       .filter(({ stage }) => stage === "opening")
       .map(({ scenario, seed }) => drawPlan(scenario, design.id, seed));
-  const opening = listOpening(survey);
+  const opening = listOpening(profile);
   expect(opening.map(({ scenario }) => scenario)).toContain("check-isolated-leader");
-  expect(listChecklist(design, survey, 1)[0].stage).toBe("opening");
-  expect(listOpening({ ...survey, phases: undefined, traffic: undefined })).toEqual(opening);
+  expect(listChecklist(design, profile, 1)[0].stage).toBe("opening");
+  expect(listOpening({ ...profile, phases: undefined, traffic: undefined })).toEqual(opening);
 });
 
 test("what the adapter declares comes within five runs, and chains of faults take turns with the items of a short opening", async () => {
   const design = createPair(true, { gracefulStop: true, faultModel: tolerates(...COMMON_FAULTS, "bit-rot") });
-  const schedule = huntSchedule(design, await surveyPair());
+  const schedule = huntSchedule(design, await profilePair());
   const runs = Array.from({ length: 40 }, (_, index) => schedule.runAt(index, 1));
   const plans = runs.map(({ scenario, seed }) =>
     parsePlan(JSON.parse(JSON.stringify(drawPlan(scenario, design.id, seed)))),

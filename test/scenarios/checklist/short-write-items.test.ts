@@ -4,7 +4,7 @@ import { runQuickly, thisThread } from "../../../hunt/plan-runner.ts";
 import { checkedTopology } from "../../../loading/load-topology.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { listChecklist } from "../../../scenarios/checklist/checklist.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
 import { designOf, SAVE, storeSource } from "../../programs/node/hosted/support.ts";
 
 /** Refuses to start if the last record of its log is incomplete. */
@@ -13,14 +13,14 @@ const REFUSE_TORN_TAIL = `for (const line of fs.readFileSync("/data/log", "utf8"
 const SAVE_SECTOR = `if (line.length > 512) return response.writeHead(413).end();
   fs.writeFileSync(log, "\\n" + line.slice(1).padStart(511)); fs.fsyncSync(log); answer();`;
 
-let surveyed: ReturnType<typeof surveyDesign> | undefined;
-const surveyCorrectStore = () =>
-  (surveyed ??= surveyDesign(checkedTopology("store", designOf(storeSource())), thisThread));
+let profiled: ReturnType<typeof profileDesign> | undefined;
+const profileCorrectStore = () =>
+  (profiled ??= profileDesign(checkedTopology("store", designOf(storeSource())), thisThread));
 
 /** Returns the findings of the items of `check-short-write`. */
 async function listFindings(source: string, options: object): Promise<string[]> {
   const design = checkedTopology("store", designOf(source, options));
-  const items = listChecklist(design, await surveyCorrectStore(), 1);
+  const items = listChecklist(design, await profileCorrectStore(), 1);
   const kinds = new Set<string>();
   for (const { scenario, seed } of items.filter(({ kind }) => kind === "check-short-write"))
     for (const { kind } of (await runQuickly(design, drawPlan(scenario, "store", seed))).findings) kinds.add(kind);

@@ -13,7 +13,7 @@ import { countConflicts } from "../../../runs/results/tested.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { topologies } from "../../../topologies/families.ts";
 import { completeScenario } from "../../../scenarios/definition/complete-scenario.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
 import type { IsolationLevel } from "../../../topologies/definition/promises.ts";
 import { createProgram } from "../../programs/server/adapter/fake-server.ts";
 import { drawFirstItem } from "../checklist/support.ts";
@@ -51,9 +51,9 @@ function createStore(level: IsolationLevel, more: Partial<ServerOptions> = {}) {
   return checkedTopology("store", designOfServer(program, adapter));
 }
 
-let surveyed: ReturnType<typeof surveyDesign> | undefined;
+let profiled: ReturnType<typeof profileDesign> | undefined;
 const scheduleOf = async (design: ReturnType<typeof createStore>) =>
-  huntSchedule(design, await (surveyed ??= surveyDesign(createStore("serializable"), thisThread)));
+  huntSchedule(design, await (profiled ??= profileDesign(createStore("serializable"), thisThread)));
 
 const operationsOf = ({ clients }: Plan) => clients.flatMap(({ steps }) => steps.map(({ operation }) => operation));
 

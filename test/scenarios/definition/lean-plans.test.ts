@@ -32,7 +32,7 @@ test("a client of a lean plan stops five steps after the last fault, but keeps a
   const full = drawPlan(scenario, "single", 1);
   const lean = { ...full, ...leanPlan(full, { threeNodes: false }) };
   const { verdict, operations, faults } = await runPlan(lean, { drain: new NodeDrain() });
-  const over = faults[0]?.strike?.to ?? NaN;
+  const over = faults[0]?.injection?.to ?? NaN;
   const afterwards = operations.filter(({ by, invoked }) => by === "client" && invoked > over);
   expect(verdict).toBe("holds");
   expect(afterwards).toHaveLength(6);

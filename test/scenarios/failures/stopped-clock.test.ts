@@ -43,7 +43,7 @@ describe("a machine whose clock has stopped", { tags: ["slow"] }, () => {
     ["wal-stream:semi", OF_REPLICA],
   ])("returns old data in %s, and the story says why", async (topology, seed) => {
     const { report, story } = await told(withOwnTimeout(stopped(topology, seed)), "stale-reads");
-    const suspended = report.faults.find(({ planned }) => planned.fault.kind === "suspend")?.strike?.hosts[0];
+    const suspended = report.faults.find(({ planned }) => planned.fault.kind === "suspend")?.injection?.hosts[0];
     expect(report.data.harms).toMatchObject([{ harm: "stale-reads", allowed: true }]);
     expect(story.why).toMatchObject({ kind: "why-clock-stopped", host: suspended, lasted: 9 * SECOND });
     expect(story.remedy).toMatchObject({ cures: true });

@@ -52,10 +52,10 @@ test.each([
   },
 );
 
-test.each(["hazard-partition", "hazard-crash"])("%s strikes a primary that does not tolerate it too", async (name) => {
+test.each(["hazard-partition", "hazard-crash"])("%s hits a primary that does not tolerate it too", async (name) => {
   const plan = drawPlan(scenarios.get(name) as Scenario, "shared-disk:as-written", FIRST_SEED);
   const { faults } = await runPlan(plan, { drain: new NodeDrain(), unmeasured: true });
-  expect(faults.filter(({ beyond, strike }) => beyond && strike?.primary === true)).not.toEqual([]);
+  expect(faults.filter(({ beyond, injection }) => beyond && injection?.primary === true)).not.toEqual([]);
 });
 
 test("the runs of lag replace no table, unlike those of the compaction race", { tags: ["long"] }, async () => {

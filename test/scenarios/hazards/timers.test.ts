@@ -10,7 +10,7 @@ import { cellsOf, type HazardCell } from "../../../report/hazard-table.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { runPlanOn } from "../../../runs/run.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import { fitWithoutSurvey } from "../../../scenarios/fitted.ts";
+import { fitWithoutProfile } from "../../../scenarios/fitted.ts";
 import { HAZARDS } from "../../../scenarios/hazards/all.ts";
 import { SEEDS_PER_CELL } from "../../../scenarios/suites/comparison-suite.ts";
 import { completeTopology } from "../../../topologies/definition/design.ts";
@@ -25,7 +25,7 @@ async function simulateCells(design: Topology, letters: string): Promise<HazardC
     const subject = { scenario: column.name, topology, case: null, firstSeed: 1, planned: SEEDS_PER_CELL };
     const record = new EntryRecord({ ...subject, expectation: { kind: "holds" } });
     for (let seed = 1; seed <= SEEDS_PER_CELL; seed++) {
-      const plan = drawPlan(fitWithoutSurvey(column, design), topology, seed);
+      const plan = drawPlan(fitWithoutProfile(column, design), topology, seed);
       const run = await runPlanOn(design, plan, { drain: new NodeDrain() });
       record.add({ ...summarizeRun(plan, run), lastWrites: recordLastWrites(column.name, seed, run) });
     }
@@ -62,15 +62,15 @@ test.each([
 test("the long faults of every column outlast a promised time of recovery", () => {
   const design = completeTopology({ ...streamingModel({}), promises: [{ property: "progress", within: 90 * SECOND }] });
   for (const { column } of HAZARDS) {
-    const { faults } = drawPlan(fitWithoutSurvey(column, design), design.id, 5);
+    const { faults } = drawPlan(fitWithoutProfile(column, design), design.id, 5);
     expect(faults.at(-1)?.lasts, column.name).toBeGreaterThan(90 * SECOND);
   }
 });
 
-test("the last fault strikes a leader that has stepped down", async () => {
+test("the last fault hits a leader that has stepped down", async () => {
   const raft = topologyNamed("raft:read-index") as Topology;
   const { column } = HAZARDS.find(({ id }) => id === "disk-lost") as (typeof HAZARDS)[number];
   const { faults, operations } = await runPlanOn(raft, drawPlan(column, raft.id, 5), { drain: new NodeDrain() });
   const leader = operations.find(({ op, outcome }) => op === "write" && outcome === "ok")?.node;
-  expect(faults.at(-1)?.strike).toMatchObject({ hosts: [leader], primary: true });
+  expect(faults.at(-1)?.injection).toMatchObject({ hosts: [leader], primary: true });
 });

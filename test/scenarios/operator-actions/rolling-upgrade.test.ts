@@ -7,7 +7,7 @@ import { serverDesign, type ServerOptions } from "../../../programs/server/index
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import type { Plan } from "../../../runs/plans/plan.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
 import { rollingUpgradeOf } from "../../../scenarios/operator-actions/rolling-upgrade.ts";
 import { ADAPTER, SAVE, storeSource } from "../../programs/node/hosted/support.ts";
 import { folderWith } from "../../programs/node/support/programs.ts";
@@ -33,7 +33,7 @@ async function upgradeOf(oldSource: string, newSource: string, options: Partial<
   const upgradeFrom = join(folder, "v1/store.cjs");
   const design = serverDesign(join(folder, "v2/store.cjs"), { ...ADAPTER, faultModel, upgradeFrom, ...options });
   const topology = checkedTopology("store", design);
-  const scenario = rollingUpgradeOf(topology, await surveyDesign(topology, thisThread));
+  const scenario = rollingUpgradeOf(topology, await profileDesign(topology, thisThread));
   return {
     draw: (seed: number) => parsePlan(drawPlan(scenario, "store", seed)),
     run: (plan: Plan) => runQuickly(topology, plan),
@@ -58,8 +58,8 @@ test("a rollback meets the file of a new build that cleans up much later than th
   expect(findings.find(({ kind }) => kind === "node-crashed")?.message.params["error"]).toMatch(/unknown format$/);
 });
 
-test("the new build writes on if the survey saw no cleanup, and stops once it has replaced a file", async () => {
-  // The survey of a cluster makes 60 writes. Clients write only to the first node, so only that one is upgraded.
+test("the new build writes on if the profile saw no cleanup, and stops once it has replaced a file", async () => {
+  // The profile of a cluster makes 60 writes. Clients write only to the first node, so only that one is upgraded.
   const store = compactingStore({ every: 100, writes: 1, reads: 1 });
   // A file that is replaced soon after the upgrade must not end the writes.
   const newStore = `${store};

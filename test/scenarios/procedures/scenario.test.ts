@@ -7,37 +7,37 @@ import { huntSchedule } from "../../../hunt/schedule.ts";
 import { drawPlan } from "../../../runs/plans/draw-plan.ts";
 import { parsePlan } from "../../../runs/plans/plan-schema.ts";
 import { scenarios, topologyNamed } from "../../../scenarios/catalogue.ts";
-import { fitToSurvey } from "../../../scenarios/fitted.ts";
+import { fitToProfile } from "../../../scenarios/fitted.ts";
 import { listProcedureItems, nameItem } from "../../../scenarios/procedures/items.ts";
 import { nameProcedure, nameStep } from "../../../scenarios/procedures/procedure.ts";
-import { continueSurvey, surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { continueProfile, profileDesign } from "../../../scenarios/profile/design-profile.ts";
 import { RaftCore } from "../../../topologies/raft/core/raft-core.ts";
 import { recordedPlan } from "../../explain/support/recorded.ts";
 
 const SLOW = { tags: ["slow"] };
 const design = topologyNamed("raft");
-let surveyed: ReturnType<typeof surveyDesign> | undefined;
-const surveyRaft = () => (surveyed ??= surveyDesign(design, thisThread, "procedures"));
+let profiled: ReturnType<typeof profileDesign> | undefined;
+const profileRaft = () => (profiled ??= profileDesign(design, thisThread, "procedures"));
 
 afterEach(() => void vi.restoreAllMocks());
 
 /** Returns the plan of the first item whose name has all these parts. */
 async function planItem(...parts: string[]) {
-  const survey = await surveyRaft();
-  const place = listProcedureItems(design, survey).findIndex((item) =>
+  const profile = await profileRaft();
+  const place = listProcedureItems(design, profile).findIndex((item) =>
     parts.every((part) => nameItem(item).split("/").includes(part)),
   );
   expect(place).not.toBe(-1);
-  return parsePlan(drawPlan(fitToSurvey(scenarios.get("broken-procedures"), design, survey), design.id, place + 1));
+  return parsePlan(drawPlan(fitToProfile(scenarios.get("broken-procedures"), design, profile), design.id, place + 1));
 }
 
 async function listItemsOfHunt(options: Parameters<typeof huntSchedule>[2], seed: number) {
-  const schedule = huntSchedule(design, await surveyRaft(), options);
+  const schedule = huntSchedule(design, await profileRaft(), options);
   return Array.from({ length: 200 }, (_, index) => schedule.runAt(index, seed).id);
 }
 
-test("the survey learns the messages of a snapshot and of a transfer, and no heartbeat", SLOW, async () => {
-  const healthy = (await surveyRaft()).procedures?.healthy ?? [];
+test("the profile learns the messages of a snapshot and of a transfer, and no heartbeat", SLOW, async () => {
+  const healthy = (await profileRaft()).procedures?.healthy ?? [];
   const stepsOf = (name: string) =>
     healthy
       .filter((each) => nameProcedure(each) === name)
@@ -51,9 +51,9 @@ test(
   "an absent subject gives a transfer further steps, whose items follow the others",
   { tags: ["long"] },
   async () => {
-    const healthy = await surveyRaft();
-    const whole = await continueSurvey(design, healthy, thisThread);
-    const [before, after] = [healthy, whole].map((survey) => listProcedureItems(design, survey).map(nameItem));
+    const healthy = await profileRaft();
+    const whole = await continueProfile(design, healthy, thisThread);
+    const [before, after] = [healthy, whole].map((profile) => listProcedureItems(design, profile).map(nameItem));
     expect(after.slice(0, before.length)).toEqual(before);
     expect(after.slice(before.length)).toContainEqual(
       expect.stringMatching(/^transfer-leader.*subject-away.InstallSnapshot/),
@@ -70,7 +70,7 @@ test("the receiver of a message crashes before that message arrives", SLOW, asyn
       "message" in step && step.message === "InstallSnapshot" && sent.push({ at, to }),
   });
   const { at = 0, to } = sent[0] ?? {};
-  expect([verdict, faults[0]?.strike]).toMatchObject(["holds", { hosts: [to], from: Number(faultsFrom) + at }]);
+  expect([verdict, faults[0]?.injection]).toMatchObject(["holds", { hosts: [to], from: Number(faultsFrom) + at }]);
 });
 
 test("a leader that never hears of a failed snapshot is caught, and Why names the step", SLOW, async () => {

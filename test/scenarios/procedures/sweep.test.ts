@@ -8,7 +8,7 @@ import type { Plan } from "../../../runs/plans/plan.ts";
 import { runPlanOn, type RunReport } from "../../../runs/run.ts";
 import { scenarios } from "../../../scenarios/catalogue.ts";
 import { fitScenario } from "../../../scenarios/fitted.ts";
-import { surveyDesign } from "../../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../../scenarios/profile/design-profile.ts";
 import { tolerates } from "../../../topologies/definition/fault-model.ts";
 import { NodeCaller } from "../../../topologies/clients/cluster-client.ts";
 import type { OperatorAction, Topology } from "../../../topologies/definition/topology.ts";
@@ -29,7 +29,7 @@ function designWith(rest: Partial<Topology>): Topology {
 }
 
 async function plansOf(design: Topology): Promise<Plan[]> {
-  const sweep = await fitScenario(scenarios.get("sweep"), design, (depth) => surveyDesign(design, { drain }, depth));
+  const sweep = await fitScenario(scenarios.get("sweep"), design, (depth) => profileDesign(design, { drain }, depth));
   return Array.from({ length: sweep.pass ?? 0 }, (_, index) => parsePlan(drawPlan(sweep, design.id, index + 1)));
 }
 
@@ -57,9 +57,9 @@ test(
     const design = designWith({});
     for (const plan of await plansOf(design)) {
       const { faults, tested } = await run(design, plan);
-      const { fate, strike } = faults.find(({ planned }) => planned.fault.kind === "held-messages") ?? {};
+      const { fate, injection } = faults.find(({ planned }) => planned.fault.kind === "held-messages") ?? {};
       expect([pairOf(plan), fate]).toEqual([pairOf(plan), "fired"]);
-      expect((strike?.to ?? 0) - (strike?.from ?? 0)).toBeGreaterThan(2 * SECOND);
+      expect((injection?.to ?? 0) - (injection?.from ?? 0)).toBeGreaterThan(2 * SECOND);
       expect(tested.messages?.filter(({ held }) => held > 0)).toHaveLength(1);
     }
   },

@@ -85,13 +85,13 @@ describe("availability after failures", () => {
 });
 
 test("clients send as many requests during an outage as at other times", { tags: ["slow"] }, async () => {
-  const [alone, struck] = [
+  const [alone, injected] = [
     await outcomeOf("disk-partition", "single", [4, 5]),
     await outcomeOf("disk-cut-off", AS_WRITTEN, [4, 5]),
   ];
   expect(alone.of("read-availability")).toBe(1);
   // There are eight reads per second for eight seconds, and the failure lasts for about three quarters of that time.
-  const share = (struck.of("reads-in-faults") ?? 0) / (struck.of("reads") ?? 1);
+  const share = (injected.of("reads-in-faults") ?? 0) / (injected.of("reads") ?? 1);
   expect(share).toBeGreaterThan(0.6);
-  expect(struck.of("reads")).toBe(alone.of("reads"));
+  expect(injected.of("reads")).toBe(alone.of("reads"));
 });

@@ -84,7 +84,7 @@ describe("bit rot", () => {
   });
 
   it(
-    "can strike a given or a random byte, and disappears when the byte is written again",
+    "can hit a given or a random byte, and disappears when the byte is written again",
     { tags: ["slow"] },
     async () => {
       const drawn = new Set<number>();
@@ -385,7 +385,7 @@ describe("failed and false syncs", () => {
 });
 
 describe("a lost device", () => {
-  it("fails every call from the first one struck until the fault is removed", async () => {
+  it("fails every call from the first one hit until the fault is removed", async () => {
     await onDisk(async (fs, host, world, disk) => {
       const handle = await fs.open("/f", CREATE);
       await handle.write(text("x"), 0, 1, 0);
@@ -424,7 +424,7 @@ describe("a lost device", () => {
 });
 
 describe("fault rules", () => {
-  it("can be listed, and are refused if they name calls that they cannot strike", async () => {
+  it("can be listed, and are refused if they name calls that they cannot hit", async () => {
     await onDisk(async (_fs, _host, _world, disk) => {
       const lie = disk.faults.add({ fault: { kind: "lying-sync" }, calls: ["fsync"] });
       const rot = disk.faults.add({ fault: { kind: "bit-rot" } });

@@ -198,9 +198,9 @@ describe("the faults of a virtual disk", () => {
         unlink: () => fs.unlink("/a"),
       };
       disk.faults.add({ fault: { kind: "error", code, when: "before", followsLinux: true } });
-      const struck: string[] = [];
-      for (const [name, call] of Object.entries(calls)) if ((await codeOf(call())) === code) struck.push(name);
-      expect(struck).toEqual(expected);
+      const injected: string[] = [];
+      for (const [name, call] of Object.entries(calls)) if ((await codeOf(call())) === code) injected.push(name);
+      expect(injected).toEqual(expected);
     });
   });
 
@@ -227,7 +227,7 @@ describe("the faults of a virtual disk", () => {
     });
   });
 
-  it("strike any kind of call, selected by path, number or probability", async () => {
+  it("hit any kind of call, selected by path, number or probability", async () => {
     await onDisk(async (fs, _host, _world, disk) => {
       const fail = (calls: readonly ["pread" | "pwrite" | "fsync" | "close" | "open"]) =>
         disk.faults.add({

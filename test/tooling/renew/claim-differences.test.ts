@@ -15,7 +15,7 @@ test("a record no longer holds once its experiment has changed, or the same runs
   expect(outdatedClaims({}, recorded)).toEqual(["SD-10 has no record"]);
 });
 
-test("runs that take another course are left to the sample", () => {
+test("runs that take another schedule are left to the sample", () => {
   expect(outdatedWith({ runs: "x", figures: "x" })).toEqual([]);
 });
 

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { oneEntryPerIndex, type KeyEntry } from "../../../topologies/index.ts";
 import { runOn } from "../../runs/support/scripted.ts";
-import { CALM, reportingDesign, WITH_RESTART, type NodeScript } from "../support/reporting-design.ts";
+import { FAULT_FREE, reportingDesign, WITH_RESTART, type NodeScript } from "../support/reporting-design.ts";
 
 const put = (value: string, epoch = 1): KeyEntry => ({ epoch, key: "x", value });
 const [A, B, C] = [put("a"), put("b"), put("c")];
 
-async function findingsOf(scripts: NodeScript[], plan = CALM) {
+async function findingsOf(scripts: NodeScript[], plan = FAULT_FREE) {
   const { findings } = await runOn(reportingDesign([oneEntryPerIndex], ...scripts), plan);
   return findings.map(({ message: { id, params } }) => ({ id, ...params }));
 }
@@ -94,7 +94,7 @@ test("entries that a design reports itself are all compared, and its logs are no
 });
 
 test("a commit index without any entry tests nothing", async () => {
-  const { tested } = await runOn(reportingDesign([oneEntryPerIndex], commits([], 5)), CALM);
+  const { tested } = await runOn(reportingDesign([oneEntryPerIndex], commits([], 5)), FAULT_FREE);
   expect(tested).toMatchObject({ invariants: 0, observations: [{ name: "one-entry-per-index", count: 0 }] });
 });
 

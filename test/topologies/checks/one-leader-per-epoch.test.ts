@@ -5,9 +5,9 @@ import { addTested } from "../../../runs/results/tested.ts";
 import { oneLeaderPerEpoch } from "../../../topologies/index.ts";
 import { runOn } from "../../runs/support/scripted.ts";
 import { saying } from "../../support/saying.ts";
-import { CALM, reportingDesign, type NodeScript } from "../support/reporting-design.ts";
+import { FAULT_FREE, reportingDesign, type NodeScript } from "../support/reporting-design.ts";
 
-const runWith = (...scripts: NodeScript[]) => runOn(reportingDesign([oneLeaderPerEpoch], ...scripts), CALM);
+const runWith = (...scripts: NodeScript[]) => runOn(reportingDesign([oneLeaderPerEpoch], ...scripts), FAULT_FREE);
 
 const leadsBriefly =
   (epoch: unknown, group = ""): NodeScript =>

@@ -3,7 +3,7 @@ import { InvariantWatch } from "../../../runs/watches/invariant-watch.ts";
 import { ObservedTrace } from "../../../sim/trace.ts";
 import { reportInvariant, type NodeReport, type NodeState } from "../../../topologies/index.ts";
 import { runOn } from "../../runs/support/scripted.ts";
-import { CALM, reportingDesign } from "../support/reporting-design.ts";
+import { FAULT_FREE, reportingDesign } from "../support/reporting-design.ts";
 
 const neverNegative = reportInvariant("never-negative", () => ({ host, fields }: NodeReport) => {
   return Number(fields["balance"]) < 0 ? { kind: "negative", host } : undefined;
@@ -13,7 +13,7 @@ test("a state that lasts less than a step breaks an invariant over reports", asy
   const design = reportingDesign([neverNegative], (report) => {
     for (const balance of [-1, 0]) report({ balance });
   });
-  expect((await runOn(design, CALM)).findings).toMatchObject([{ message: { id: "negative" } }]);
+  expect((await runOn(design, FAULT_FREE)).findings).toMatchObject([{ message: { id: "negative" } }]);
 });
 
 test("states are read after each step only until a node has made a report", () => {

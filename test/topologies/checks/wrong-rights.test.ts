@@ -9,7 +9,7 @@ import { runPlanOn } from "../../../runs/run.ts";
 import { planted as plantedInRaft } from "../../../scenarios/bugs/raft-plant.ts";
 import { planted as plantedInShards } from "../../../scenarios/bugs/shard-plant.ts";
 import { topologyNamed } from "../../../scenarios/catalogue.ts";
-import { PRIMARY, strike } from "../../../scenarios/schedules/schedule.ts";
+import { PRIMARY, inject } from "../../../scenarios/schedules/schedule.ts";
 import { defaultRaftParts } from "../../../topologies/raft/group/parts.ts";
 import { defaultShardedParts } from "../../../topologies/sharded/parts.ts";
 import type { ShardMachine } from "../../../topologies/sharded/shard/shard-machine.ts";
@@ -38,7 +38,7 @@ const CLIENT: ClientPlan = {
 };
 
 const REPLICA = { role: "replica", choice: 0 } as const;
-const step = (action: string): PlannedFault => strike(500 * MILLISECOND, 0, REPLICA, { kind: "operator", action });
+const step = (action: string): PlannedFault => inject(500 * MILLISECOND, 0, REPLICA, { kind: "operator", action });
 
 const onDisk = (parts: Partial<SharedDiskParts>) =>
   sharedDisk(CAREFUL, "wrong", { ...defaultSharedDiskParts, ...parts });
@@ -101,7 +101,7 @@ const WRONG: Record<string, Wrong> = {
         },
       },
     }),
-    faults: [strike(500 * MILLISECOND, MILLISECOND, REPLICA, { kind: "kill" })],
+    faults: [inject(500 * MILLISECOND, MILLISECOND, REPLICA, { kind: "kill" })],
     invariant: "leases-end-in-time",
     message: "invariant-right-unguarded",
   },
@@ -137,7 +137,7 @@ const WRONG: Record<string, Wrong> = {
         },
       },
     }),
-    faults: [strike(500 * MILLISECOND, SECOND, PRIMARY, { kind: "partition", shape: "ring" })],
+    faults: [inject(500 * MILLISECOND, SECOND, PRIMARY, { kind: "partition", shape: "ring" })],
     invariant: "one-leader-per-term",
     message: "invariant-two-leaders",
   },
@@ -162,7 +162,7 @@ const WRONG: Record<string, Wrong> = {
         }
       },
     }),
-    faults: [strike(400 * MILLISECOND, 5 * SECOND, PRIMARY, { kind: "kill" }), step("promote")],
+    faults: [inject(400 * MILLISECOND, 5 * SECOND, PRIMARY, { kind: "kill" }), step("promote")],
     invariant: "lease-ends-primary",
     message: "invariant-served-without-lease",
   },
@@ -243,10 +243,10 @@ const WRONG: Record<string, Wrong> = {
     },
     faults: [
       // The last node is sealed last.
-      strike(100 * MILLISECOND, 0, { role: "node", choice: 2 }, { kind: "operator", action: "promote" }),
+      inject(100 * MILLISECOND, 0, { role: "node", choice: 2 }, { kind: "operator", action: "promote" }),
       step("upgrade-to-raft"),
       {
-        ...strike(0, 20 * SECOND, PRIMARY, { kind: "partition", shape: "isolate" }),
+        ...inject(0, 20 * SECOND, PRIMARY, { kind: "partition", shape: "isolate" }),
         trigger: { step: { event: "node-sealed" }, nth: 1, by: { ...REPLICA, count: 2 } },
       },
     ],

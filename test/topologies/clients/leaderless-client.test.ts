@@ -48,9 +48,9 @@ test("a client does not avoid a node for a conflict", async () => {
   expect((await runWrites([], failed("conflict", ""))).errors).toBeGreaterThan(5);
 });
 
-test("a fault for the primary can strike any node, and one for a replica strikes the next", async () => {
+test("a fault for the primary can hit any node, and one for a replica hits the next", async () => {
   const { faults } = await runWrites([crash("kill", "primary", 0, 2), crash("kill", "replica", MILLISECOND)]);
-  expect(faults.map(({ strike }) => strike?.hosts)).toEqual([["node-3"], ["node-2"]]);
+  expect(faults.map(({ injection }) => injection?.hosts)).toEqual([["node-3"], ["node-2"]]);
 });
 
 test.each([

@@ -42,14 +42,14 @@ function runWith(design: Design, faults: readonly (readonly [FaultSubject, Fault
   );
 }
 
-async function hostsStruck(design: Design, ...faults: (readonly [FaultSubject, Fault])[]) {
-  return (await runWith(design, faults)).faults.map(({ fate, strike }) => strike?.hosts ?? fate);
+async function hostsAffected(design: Design, ...faults: (readonly [FaultSubject, Fault])[]) {
+  return (await runWith(design, faults)).faults.map(({ fate, injection }) => injection?.hosts ?? fate);
 }
 
 test("all nodes lose their disks, and one log server, but a second log server is spared", async () => {
   const design = designWith({ faultModel: toleratesLostDisks(1) });
   const faults = [inGroup("node", 0, 9), inGroup("log", 1), inGroup("log", 2), inGroup("log", 1)];
-  expect(await hostsStruck(design, ...faults.map((on) => [on, WIPE] as const))).toEqual([
+  expect(await hostsAffected(design, ...faults.map((on) => [on, WIPE] as const))).toEqual([
     ["node-1", "node-2"],
     ["log-2"],
     "withheld",
@@ -60,7 +60,7 @@ test("all nodes lose their disks, and one log server, but a second log server is
 test("a fault on several groups must be within the model of each", async () => {
   const first = (count: number): FaultSubject => ({ role: "node", choice: 0, count });
   const design = designWith({ faultModel: toleratesLostDisks("minority") });
-  expect(await hostsStruck(design, [first(4), WIPE], [first(3), WIPE])).toEqual([
+  expect(await hostsAffected(design, [first(4), WIPE], [first(3), WIPE])).toEqual([
     "withheld",
     ["log-1", "node-1", "node-2"],
   ]);
@@ -71,19 +71,19 @@ test("a kind of fault that only one group tolerates is injected only there", asy
   const faults = ["pause", "kill"].flatMap((kind) =>
     ["node", "log"].map((group) => [inGroup(group, 0), { kind }] as const),
   );
-  expect(await hostsStruck(design, ...faults)).toEqual(["withheld", ["log-1"], ["node-1"], "withheld"]);
+  expect(await hostsAffected(design, ...faults)).toEqual(["withheld", ["log-1"], ["node-1"], "withheld"]);
 });
 
 test("a group without a fault model has that of the design, and counts its own machines", async () => {
   const faultModel: FaultModel = { within: new Map([["wipe", 1]]) };
   const faults = [inGroup("node", 0), inGroup("log", 0), inGroup("log", 1)].map((on) => [on, WIPE] as const);
-  expect(await hostsStruck(designWith({}, { faultModel }), ...faults)).toEqual([["node-1"], ["log-1"], "withheld"]);
+  expect(await hostsAffected(designWith({}, { faultModel }), ...faults)).toEqual([["node-1"], ["log-1"], "withheld"]);
 });
 
 test("faults for replicas reach the log servers after the nodes, and those for the primary never", async () => {
   const subjects = [0, 1, 3].map((choice): FaultSubject => ({ role: "replica", choice }));
   const faults = [...subjects, { role: "primary", choice: 0, count: 9 }].map((on) => [on, { kind: "kill" }] as const);
-  expect(await hostsStruck(designWith({}), ...faults)).toEqual([["node-2"], ["log-1"], ["log-3"], ["node-1"]]);
+  expect(await hostsAffected(designWith({}), ...faults)).toEqual([["node-2"], ["log-1"], ["log-3"], ["node-1"]]);
 });
 
 test.each([{}, { leaderless: true }])(

@@ -103,7 +103,7 @@ describe.each(["raft", "wal-stream:semi", "wal-stream:semi:supervised"])(
       });
     });
 
-    test("is promoted only by a person, and then runs alone without the last writes", async () => {
+    test("is promoted only by an operator, and then runs alone without the last writes", async () => {
       const story = new Story({ ...named(id), invariants: [] }, { replicas: 3, settings: { standbys: 1 } });
       await story.run(async () => {
         const main = ["node-1", "node-2", "node-3"];

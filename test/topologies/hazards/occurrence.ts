@@ -38,16 +38,17 @@ const outdatedVersionUsed: Occurs = (_report, records, isShared) => {
 
 const TAKEOVERS: ReadonlySet<string> = new Set(["became-leader", "became-primary", "epoch-began"]);
 
-/** A fault strikes the primary, and another node takes over. */
+/** A fault hits the primary, and another node takes over. */
 const primaryReplaced =
   (kind: string): Occurs =>
   ({ faults }, records) =>
     faults.some(
-      ({ planned, strike }) =>
+      ({ planned, injection }) =>
         planned.fault.kind === kind &&
-        strike?.primary === true &&
+        injection?.primary === true &&
         records.some(
-          ({ host, time, data }) => TAKEOVERS.has(data.kind) && time > strike.from && !strike.hosts.includes(host),
+          ({ host, time, data }) =>
+            TAKEOVERS.has(data.kind) && time > injection.from && !injection.hosts.includes(host),
         ),
     );
 
@@ -74,15 +75,15 @@ const duringReads =
         fits(data) && operations.some(({ by, readOnly, invoked }) => by === "client" && readOnly && invoked > time),
     );
 
-/** A fault strikes the only node, which later traces an event that shows how it has recovered. */
+/** A fault hits the only node, which later traces an event that shows how it has recovered. */
 const recoveredFrom =
   (kind: string, event: string): Occurs =>
   ({ faults }, records) =>
     faults.some(
-      ({ planned, strike }) =>
+      ({ planned, injection }) =>
         planned.fault.kind === kind &&
-        strike?.primary === true &&
-        ofKind(records, event).some(({ time }) => time > strike.from),
+        injection?.primary === true &&
+        ofKind(records, event).some(({ time }) => time > injection.from),
     );
 
 /**

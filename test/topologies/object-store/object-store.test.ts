@@ -171,7 +171,7 @@ describe("a writer on an object store", () => {
     expect(world.count("full-sync-installed")).toBe(2);
   });
 
-  /** Strikes the primary for good, heals only the standby, and returns the kinds of the findings. */
+  /** Hits the primary for good, heals only the standby, and returns the kinds of the findings. */
   async function findingsWithStandbyAlone(fault: Fault) {
     const plan = planOf([clientDoing("client", [write("a", "1")])], {
       faults: [{ at: 0, lasts: 200 * SECOND, duringWrite: false, on: PRIMARY, fault }],

@@ -4,7 +4,7 @@ import { shardedReadIndex } from "../../../topologies/sharded/sharded.ts";
 import type { ShardedNodeState } from "../../../topologies/sharded/inspection.ts";
 import { ShardStory } from "./support/shard-story.ts";
 
-// Situations that the tests of other sharded systems contain, such as those of MIT's course 6.5840.
+// Situations that the tests of other sharded systems contain, such as those of MIT's schedule 6.5840.
 
 const TWO_RANGES = { placement: "ranges", boundaries: "m", shards: 2 } as const;
 const EVERYTHING = { from: "", to: undefined };

@@ -24,7 +24,7 @@ export function reportingDesign(invariants: readonly StepInvariant[], ...scripts
 const client = clientDoing("client", [read("a")], { wait: 5 * SECOND });
 const cluster = { replicas: 1, engine: {} };
 
-export const CALM = planOf([client], { cluster });
+export const FAULT_FREE = planOf([client], { cluster });
 
 /** Both nodes restart after their scripts have run. */
 export const WITH_RESTART = planOf([client], {

@@ -57,7 +57,7 @@ test("the upgrade keeps the data and the clients' sessions", async () => {
   `);
 });
 
-// Runs count any other refusal as a violation as long as no fault has struck.
+// Runs count any other refusal as a violation as long as no fault has been injected.
 test("after the upgrade, each step of either protocol succeeds or is refused for a foreseen reason", async () => {
   await new UpgradeStory(semiToRaft).run(async (story) => {
     await story.operate("upgrade-to-raft", "node-1");

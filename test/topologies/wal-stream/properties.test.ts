@@ -29,7 +29,7 @@ const lasting = fc.integer({ min: 1, max: 600 }).map((milliseconds) => milliseco
 const role = fc.constantFrom("primary" as const, "replica" as const);
 
 /** Draws faults of one kind, on any node at any time. */
-function struck(fault: fc.Arbitrary<Fault>): fc.Arbitrary<PlannedFault[]> {
+function injected(fault: fc.Arbitrary<Fault>): fc.Arbitrary<PlannedFault[]> {
   const planned = fc.record({
     at: moment,
     lasts: lasting,
@@ -85,7 +85,7 @@ test("every mode keeps its promises if one disk is lost", { tags: ["slow"] }, as
   const property = fc.asyncProperty(
     mode,
     fc.nat(1000),
-    struck(fc.constant({ kind: "wipe" })),
+    injected(fc.constant({ kind: "wipe" })),
     async (topology, seed, faults) => {
       const { verdict, findings } = await run(planOf(topology, seed, faults));
       expect({ verdict, findings }).toEqual({ verdict: "holds", findings: [] });

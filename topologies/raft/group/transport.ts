@@ -91,7 +91,7 @@ export class Transport<M> {
     for (const link of this.links.values()) {
       if (link.waiting.length === 0 || link.busy) continue;
       link.busy = true;
-      // Send directly on an open connection: starting a task for each frame would take a fifth of the processor time of
+      // Send directly on an open connection: starting a task for each frame would take a fifth of the CPU time of
       // a cluster.
       if (link.connection === undefined) this.host.spawn(`messages to ${link.host}`, () => this.drain(link));
       else this.drain(link).catch((error: unknown) => this.host.fatal(error));

@@ -5,10 +5,10 @@ import type { NodeStatus } from "../control-protocol.ts";
 import { Failover, refusal, type FailoverRequest } from "../failover.ts";
 
 /**
- * A failover by the person on call, after which the promoted node runs without its standby. The other node cannot
+ * A failover by the operator on call, after which the promoted node runs without its standby. The other node cannot
  * acknowledge changes meanwhile, because it would need the promoted node's acknowledgements.
  *
- * Two nodes cannot tell a lost partner from a broken link, so the person has the third vote, like the monitor of
+ * Two nodes cannot tell a lost partner from a broken link, so the operator has the third vote, like the monitor of
  * pg_auto_failover: they remember which node may have changes that the other lacks, and never go on without that node.
  * There must be only one such person.
  */

@@ -1,6 +1,6 @@
 /**
  * A synchronous standby on two machines. With one replica, `semi` stops when either node is lost, because no primary
- * gets an acknowledgement. Here the person on call lets the remaining node run alone until the other has caught up
+ * gets an acknowledgement. Here the operator on call lets the remaining node run alone until the other has caught up
  * again.
  */
 import { withLeases } from "../../definition/fault-model.ts";
@@ -17,7 +17,7 @@ import { walStream, walStreamSemi } from "../wal-stream.ts";
 import { LoneFailover } from "./lone-failover.ts";
 import { StandbyNode } from "./node.ts";
 
-/** A failover by anybody but the person on call. It needs both nodes, since either may have run alone. */
+/** A failover by anybody but the operator on call. It needs both nodes, since either may have run alone. */
 class PlannedFailover extends Failover {
   protected override needed(): number {
     return 2;
@@ -45,7 +45,7 @@ function onPair(action: OperatorAction): OperatorAction {
 
 /**
  * Returns the sets of hosts in which only a minority may lose their disks. One of the two disks may be lost, so the
- * person on call pads the first set to three members. A node that may hold the only copy of a change forms a further
+ * operator on call pads the first set to three members. A node that may hold the only copy of a change forms a further
  * set by itself, which allows no loss: that would be a second failure before the first is repaired.
  */
 function electorates(nodes: ReadonlyMap<string, NodeState>): string[][] {

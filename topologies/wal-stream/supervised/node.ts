@@ -37,7 +37,7 @@ export class SupervisedNode implements TopologyNode {
     this.sync = sync;
     this.parts = parts;
     this.isStandby = membersOf(config).standbys.includes(host.name);
-    // A person promotes a standby when the group that stores the lease is gone, so a standby serves without the lease.
+    // An operator promotes a standby when the group that stores the lease is gone, so a standby serves without the lease.
     const holdsLease = (epoch: number): boolean => this.isStandby || this.supervisor?.holdsLease(epoch) === true;
     const isPair = isWitnessedPair(config, walStreamSettingsOf(config, { sync }).sync);
     const ownParts = isPair ? { ...defaultWalStreamParts, Acknowledgements: PairAcknowledgements } : undefined;

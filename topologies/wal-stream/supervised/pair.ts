@@ -27,7 +27,7 @@ export class PairAcknowledgements extends Acknowledgements {
  * Lets a primary run alone if its replica has not kept up for the time `patience`, and makes it wait again once the
  * replica does. Call right after each check of the watch.
  */
-export async function adjustToReplica(watch: ReplicaWatch, lease: Lease, patience: Duration): Promise<void> {
+export async function adjustToReplica(watch: ReplicaWatch, lease: Lease, timeout: Duration): Promise<void> {
   const { primary } = watch;
   const { acknowledgements, context } = primary;
   const { host } = context;
@@ -39,7 +39,7 @@ export async function adjustToReplica(watch: ReplicaWatch, lease: Lease, patienc
     return;
   }
   if (acknowledgements.isAlone) return;
-  const isDue = lease.sole === host.name || host.clock.monotonic() - watch.keptUpAt >= patience;
+  const isDue = lease.sole === host.name || host.clock.monotonic() - watch.keptUpAt >= timeout;
   // Write the record even if it seems to be there, because a request to clear it may still be on its way.
   if (!isDue || !(await recordSole(primary, lease, host.name))) return;
   trace(host, { kind: "supervisor-step", step: "runs-alone", subject: "" });

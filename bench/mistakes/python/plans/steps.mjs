@@ -12,5 +12,5 @@ export const read = (at, key, role = "primary") => ({
   target: { role, choice: 0 },
 });
 
-// With the usual settings, a value of this size fills a segment of single.py.
+// With the default settings, a value of this size fills a segment of single.py.
 export const SEGMENT = 2100;

@@ -24,7 +24,7 @@ export interface ProcessSetting {
   /** Called when a process has printed a result or has ended. */
   readonly onChange: (process: ClientProcess) => void;
   /** Ends the run without a verdict. `deed` follows the name of the program. */
-  readonly stopRun: (deed: string) => void;
+  readonly stopRun: (userAction: string) => void;
 }
 
 /** One process of a client program. It has at most one operation at a time. */

@@ -16,11 +16,11 @@ export class OwnErrors {
   }
 
   /** Call this for each change of a client after the adapter check. */
-  noteChange(call: ProgramCall, hasSucceeded: boolean, hasFaultStruck: boolean): void {
+  noteChange(call: ProgramCall, hasSucceeded: boolean, wasFaultInjected: boolean): void {
     if (!call.wasAsked) return;
-    this.isRuledOut ||= hasSucceeded || (!call.isOwnError && !hasFaultStruck);
+    this.isRuledOut ||= hasSucceeded || (!call.isOwnError && !wasFaultInjected);
     // After a fault, a library may fail without trying its server, or pass on an error in a protocol that we cannot read.
-    const isServed = !hasFaultStruck || (this.hasLatestReadSucceeded && call.server === undefined);
+    const isServed = !wasFaultInjected || (this.hasLatestReadSucceeded && call.server === undefined);
     if (call.isOwnError && isServed) this.first ??= call;
   }
 

@@ -8,8 +8,8 @@ import { quoteLine, type AnswerLine } from "./client-lines.ts";
 import type { ProcessNetwork } from "./process-network.ts";
 
 /** Returns the error that ends a run without a verdict, because of a mistake in the client program. */
-export function blameClient(program: string, deed: string): ProgramStopped {
-  return new ProgramStopped(`cannot be tested: the client program ${program} ${deed}`);
+export function blameClient(program: string, userAction: string): ProgramStopped {
+  return new ProgramStopped(`cannot be tested: the client program ${program} ${userAction}`);
 }
 
 /** One operation of a client program. Its library reads the servers' replies, so only the program's own words are known. */
@@ -92,10 +92,10 @@ export class ProgramCall implements CallRecord {
     return uncertain(this.code, this.answer);
   }
 
-  blame(op: string, deed: string): Error {
+  blame(op: string, userAction: string): Error {
     const remedy = this.hasTimedOut
       ? "; print one line for each operation and flush it, or raise the 'timeout' of 'clientProgram'"
       : "";
-    return blameClient(this.program, `got a '${op}', and ${deed}${remedy}`);
+    return blameClient(this.program, `got a '${op}', and ${userAction}${remedy}`);
   }
 }

@@ -38,8 +38,8 @@ export class LineCall implements CallRecord {
     return uncertain("unclassified", this.answer !== undefined && "error" in this.answer ? this.answer.error : "");
   }
 
-  blame(op: string, deed: string): Error {
-    return new ProgramStopped(`got a '${op}', and ${deed}`);
+  blame(op: string, userAction: string): Error {
+    return new ProgramStopped(`got a '${op}', and ${userAction}`);
   }
 }
 

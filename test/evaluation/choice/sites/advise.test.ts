@@ -26,7 +26,7 @@ describe("the published deployments", () => {
     expect(chosenIn(advice)).toBe("wal-stream:semi:supervised");
     expect(mediansIn(advice, "write")).toEqual([1]);
     expect(lossesIn(advice)).toEqual(["a automatic", "b automatic", "c unaffected"]);
-    expect(advice.bySite.losses.map(({ hindrance }) => hindrance)).toEqual(["one-copy", "one-copy", undefined]);
+    expect(advice.bySite.losses.map(({ blocker }) => blocker)).toEqual(["one-copy", "one-copy", undefined]);
   });
 
   test("on three continents, a write goes to the leader and on to its nearest follower", () => {
@@ -63,7 +63,7 @@ describe("the published deployments", () => {
     expect(lossesIn(advice)).toEqual(["east automatic", "central unaffected", "west unaffected"]);
   });
 
-  test("with a standby site, writes stay local, and a person promotes a standby that lacks the last writes", () => {
+  test("with a standby site, writes stay local, and an operator promotes a standby that lacks the last writes", () => {
     const advice = advised(readDeployment("standby-site"));
     expect(advice.choice.fitting[0].guarantees).toMatchObject({ failover: "automatic", durability: "keeps-writes" });
     expect(mediansIn(advice, "write")).toEqual([0]);
@@ -74,7 +74,7 @@ describe("the published deployments", () => {
     const advice = advised(readDeployment("two-data-centres"));
     expect(chosenIn(advice)).toBeUndefined();
     expect(lossesIn(advice)).toEqual(["a repair loses", "b unaffected"]);
-    expect(advice.bySite.losses[0].hindrance).toBe("no-majority");
+    expect(advice.bySite.losses[0].blocker).toBe("no-majority");
     expect(advice.siteRemedy.changes).toEqual([{ kind: "move", from: "a", site: undefined }]);
   });
 });

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { OpenFlag } from "../../../../host/file-system.ts";
 import { MILLISECOND } from "../../../../host/time.ts";
 import type { Fault, PlannedFault } from "../../../../runs/faults/fault.ts";
-import { planned } from "../../../runs/support/struck-cluster.ts";
+import { planned } from "../../../runs/support/faulty-cluster.ts";
 import { text } from "../../../sim/fs/support/world.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { saying } from "../../../support/saying.ts";

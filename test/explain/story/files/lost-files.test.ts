@@ -10,7 +10,7 @@ import { completeScenario } from "../../../../scenarios/definition/complete-scen
 import { completeTopology } from "../../../../topologies/definition/design.ts";
 import { readText, text, writeFile } from "../../../sim/fs/support/world.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
-import { planned } from "../../../runs/support/struck-cluster.ts";
+import { planned } from "../../../runs/support/faulty-cluster.ts";
 import { findSeed } from "../../../support/find-seed.ts";
 import { pattern, saying } from "../../../support/saying.ts";
 import { told } from "../told.ts";
@@ -146,15 +146,15 @@ function runWithIgnoredFault(fault: Parameters<typeof planned>[0], kind: string)
   return told(plan, kind, design);
 }
 
-test("a story names the call and the file that a disk's fault has struck", async () => {
+test("a story names the call and the file that a disk's fault has hit", async () => {
   const fault = { kind: "disk-error", code: "EIO", when: "before", perMillion: 1_000_000 };
   const run = await runWithIgnoredFault(fault, "lost-write");
-  const struck = saying("event-open-failed", { path: "key", code: "EIO" });
-  expect(run.text).toMatch(pattern`${saying("event-fault-began", { fault: "disk-error" })}.*\n.*${struck}`);
+  const injected = saying("event-open-failed", { path: "key", code: "EIO" });
+  expect(run.text).toMatch(pattern`${saying("event-fault-began", { fault: "disk-error" })}.*\n.*${injected}`);
 });
 
 test("a story with a short transfer says how many bytes the call has moved", async () => {
   const run = await runWithIgnoredFault({ kind: "short-transfer", perMillion: 1_000_000 }, "foreign-value");
-  const struck = saying("event-file-written-short", { path: "key", bytes: /[1-7]/, asked: 8 });
-  expect(run.text).toMatch(pattern`${saying("event-disk-fault-began", { fault: "short-transfer" })}.*\n.*${struck}`);
+  const injected = saying("event-file-written-short", { path: "key", bytes: /[1-7]/, asked: 8 });
+  expect(run.text).toMatch(pattern`${saying("event-disk-fault-began", { fault: "short-transfer" })}.*\n.*${injected}`);
 });

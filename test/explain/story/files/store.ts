@@ -12,7 +12,7 @@ import { runPlanOn } from "../../../../runs/run.ts";
 import type { DiskCall } from "../../../../sim/fs/disk-fault.ts";
 import { completeTopology } from "../../../../topologies/definition/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
-import { planned } from "../../../runs/support/struck-cluster.ts";
+import { planned } from "../../../runs/support/faulty-cluster.ts";
 import { readText, text } from "../../../sim/fs/support/world.ts";
 import { listFacts, textOf } from "../told.ts";
 import type { Fact } from "../../../../explain/story/fact.ts";

@@ -31,7 +31,7 @@ function explain(order: readonly string[]) {
     holdings: {
       change: { invoked: 1, completed: 7 },
       stores: ["a", "b"],
-      reigns: begin ? [former, { host: "b", epoch: 2, begin }] : [],
+      leaderships: begin ? [former, { host: "b", epoch: 2, begin }] : [],
       at: (host: string) => ({ host, state: host === "a" ? "synced" : "none" }),
     },
     promise: { host: "a", request, answer: reply, reply },

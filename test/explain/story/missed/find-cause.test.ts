@@ -15,8 +15,8 @@ function causeOf(histories: Record<string, Record<number, object>>, takeover?: n
       state: "unstored",
       ...Object.entries(histories[host] ?? {}).findLast(([from]) => Number(from) <= index)?.[1],
     }) as Holding;
-  const reigns = takeover === undefined ? [] : [{ host: "b", epoch: 2, begin: at(takeover, "b") }];
-  const holdings = { change: { invoked: 0, completed: 3 }, stores: ["a", "b"], reigns, at: holdingOf };
+  const leaderships = takeover === undefined ? [] : [{ host: "b", epoch: 2, begin: at(takeover, "b") }];
+  const holdings = { change: { invoked: 0, completed: 3 }, stores: ["a", "b"], leaderships, at: holdingOf };
   const miss: unknown = {
     holdings,
     promise: answerAt("a", 3),

@@ -2,7 +2,7 @@
 import { expect, test } from "vitest";
 import { MILLISECOND, SECOND } from "../../../../host/time.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
-import { planned } from "../../../runs/support/struck-cluster.ts";
+import { planned } from "../../../runs/support/faulty-cluster.ts";
 import { listFacts, told } from "../told.ts";
 
 test("a model that is restored from a snapshot has not lost its synced write in a power loss", async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { StoryRecord } from "../../../../explain/facts/events.ts";
-import type { Reign } from "../../../../explain/facts/reigns.ts";
+import type { Leadership } from "../../../../explain/facts/leaderships.ts";
 import { findOutdatedAnswer, readVote } from "../../../../explain/story/missed/takeovers.ts";
 import type { ToldRun } from "../../../../explain/story/told-run.ts";
 
@@ -30,9 +30,9 @@ test.each([
     { host: "a", event: 4, data: { kind: "epoch-began" } },
   ].map((record, index) => ({ ...record, index, time: index }));
   const trace = { records, causesOf: () => [] };
-  const [run, reign]: unknown[] = [
+  const [run, leadership]: unknown[] = [
     { trace, contentOf: ({ index }: StoryRecord) => ({ body: records[index]?.body }) },
     { host: "a", begin: records.at(-1) },
   ];
-  expect({ found: findOutdatedAnswer(run as ToldRun, reign as Reign) }).toMatchObject({ found: fact });
+  expect({ found: findOutdatedAnswer(run as ToldRun, leadership as Leadership) }).toMatchObject({ found: fact });
 });

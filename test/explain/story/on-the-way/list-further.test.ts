@@ -10,7 +10,7 @@ import { printStory } from "../../../../terminal/print-story.ts";
 import { textTerminal } from "../../../../terminal/terminal.ts";
 import { completeTopology, type Design } from "../../../../topologies/definition/design.ts";
 import { clientDoing, planOf, write } from "../../../runs/support/scripted.ts";
-import { planned } from "../../../runs/support/struck-cluster.ts";
+import { planned } from "../../../runs/support/faulty-cluster.ts";
 import { saying } from "../../../support/saying.ts";
 import { listFacts, told } from "../told.ts";
 

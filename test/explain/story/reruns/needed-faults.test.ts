@@ -41,13 +41,13 @@ async function showUntried(
     faults: faults.map(([kind, from, to]) => ({
       planned: { fault: { kind } },
       fate: "fired",
-      strike: { hosts: ["n"], from, to },
+      injection: { hosts: ["n"], from, to },
     })),
     recursWith: () => Promise.resolve(undefined),
   };
   const clues = [write, read].flatMap((record) => clueAt(record, Weight.ESSENTIAL));
   const { shown } = await neededFaults(run, { kind: "lost-write", time: 100 }, clues, isExplained);
-  return shown.map(({ planned, strike }) => `${planned.fault.kind} at ${strike.from}`).sort();
+  return shown.map(({ planned, injection }) => `${planned.fault.kind} at ${injection.from}`).sort();
 }
 
 test.each([
@@ -83,7 +83,7 @@ test.each([
   const [short, kill] = ["short-transfer", "kill"].map((kind) => ({
     planned: { fault: { kind } },
     fate: "fired",
-    strike: { hosts: ["n"], from: 0, to: 1 },
+    injection: { hosts: ["n"], from: 0, to: 1 },
   }));
   const tried: object[][] = [];
   const run = {
@@ -120,11 +120,11 @@ test.each([
     faults: [30, 50].map((from) => ({
       planned: { fault: { kind: "power-loss" } },
       fate: "fired",
-      strike: { hosts: ["n"], from, to: from + 1 },
+      injection: { hosts: ["n"], from, to: from + 1 },
     })),
     recursWith: (kept: object[]) => Promise.resolve(recurs(kept)),
   };
   const clues = records.flatMap((record) => clueAt(record, Weight.ESSENTIAL));
   const { shown } = await neededFaults(run, { kind: "lost-write", time: 100 }, clues, true);
-  expect(shown[0].strike.from).toBe(lostAt);
+  expect(shown[0].injection.from).toBe(lostAt);
 });

@@ -353,7 +353,7 @@ test("a request that fails with status 500 has its SQL error in the story, and i
 });
 
 /** @param at in milliseconds */
-function strikeReply(role: "application" | "client", at: number, reply: object): Plan["faults"][number] {
+function injectIntoReply(role: "application" | "client", at: number, reply: object): Plan["faults"][number] {
   const fault = { kind: "unreliable-messages", reply };
   const times = { at: at * MILLISECOND, lasts: 80 * MILLISECOND };
   return { ...times, duringWrite: false, on: { role, choice: 0 }, fault } as Plan["faults"][number];
@@ -368,7 +368,7 @@ test("without further runs, a race has only the delay within it, and a short sto
       clientWith("one", { 10: increment("k2", 1), 210: increment("k", 1), 410: increment("k2", 1) }),
       clientWith("other", { 230: increment("k", 4) }),
     ],
-    [5, 205, 405].map((at) => strikeReply("application", at, { nth: 3, delay: 50 * MILLISECOND })),
+    [5, 205, 405].map((at) => injectIntoReply("application", at, { nth: 3, delay: 50 * MILLISECOND })),
   );
   const untried = { ...toldRunOf(traced, { drain }), recursWith: () => Promise.resolve(undefined) };
   const story = await tellFinding(untried, finding, undefined, true);
@@ -397,7 +397,7 @@ test("the increment that a client program has repeated after a lost reply is amo
   const story = await tell(
     databaseWith(options, { "client.cjs": source }),
     [clientWith("one", { 10: increment("k", 1), 400: increment("k", 4) })],
-    [strikeReply("client", 5, { nth: 2, lost: true })],
+    [injectIntoReply("client", 5, { nth: 2, lost: true })],
   );
   expect(story.name).toBe("twice");
   expect(story.interleaving.rows.map(({ text }) => text)).toEqual(["ADD", "GET"]);

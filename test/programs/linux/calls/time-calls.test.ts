@@ -40,7 +40,7 @@ test("a timer whose signal is blocked counts its overruns", () =>
     expect(yield* main.call("timer_getoverrun", id.readInt32LE())).toBe(2);
   }));
 
-test("processor time stands while a thread waits, and that of its process counts the work of all threads", () =>
+test("CPU time stands while a thread waits, and that of its process counts the work of all threads", () =>
   runScript(function* (main) {
     yield* main.startThread(function* (worker) {
       while ((yield* worker.readClock(CLOCK.THREAD)) < MILLISECOND / 10);
@@ -50,7 +50,7 @@ test("processor time stands while a thread waits, and that of its process counts
     expect((yield* main.readClock(CLOCK.PROCESS)) / MILLISECOND).toBeCloseTo(0.1, 1);
   }));
 
-test("a timer on processor time fires after work, and not during a sleep", () =>
+test("a timer on CPU time fires after work, and not during a sleep", () =>
   runScript(function* (main) {
     const alarm = packWords(setOf(SIGNAL.SIGALRM));
     const id = Buffer.alloc(4);

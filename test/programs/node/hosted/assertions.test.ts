@@ -107,9 +107,9 @@ test("a hunt lists the assertions that it has not satisfied, and passes", async 
   });
 });
 
-test("a hunt that keeps going tells assertions apart, and finds one that only its survey breaks", async () => {
-  const ofSurvey = `if (data.size > 0 && key.includes("survey")) { ${emit(lineOf("Always", "surveyed", false))} }`;
-  const save = emit(lineOf("Unreachable", "writes", false)) + ofSurvey;
+test("a hunt that keeps going tells assertions apart, and finds one that only its profile breaks", async () => {
+  const ofProfile = `if (data.size > 0 && key.includes("survey")) { ${emit(lineOf("Always", "surveyed", false))} }`;
+  const save = emit(lineOf("Unreachable", "writes", false)) + ofProfile;
   const { json } = await hunt(storeWith({ save }), 3, []);
   expect(json["findings"]).toMatchObject([
     { assertion: { id: "writes", type: "Unreachable", file: "/src/store.go", line: 51, node: "n0" } },

@@ -97,7 +97,7 @@ test("nodes share a disk without a server, and are told that a disk server is ou
   expect((await run(designOf(storeSource(), shared))).failure?.reason).toContain("mount: { posix: true }");
 });
 
-test("no fault strikes given files, /tmp or /dev/null, and a given file keeps its changes", async () => {
+test("no fault hits given files, /tmp or /dev/null, and a given file keeps its changes", async () => {
   const start = `
     const count = require("/etc/app/count.json") + 1;
     fs.writeFileSync("/tmp/new", "" + count);

@@ -8,7 +8,7 @@ import type { Step } from "../../../../runs/faults/trigger.ts";
 import { PLAN_SCHEMA, type Plan } from "../../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import { ALL_NODES, machines } from "../../../../scenarios/kit.ts";
-import { strike } from "../../../../scenarios/schedules/schedule.ts";
+import { inject } from "../../../../scenarios/schedules/schedule.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
 import type { Design } from "../../../../topologies/definition/design.ts";
 import { folderWith } from "../support/programs.ts";
@@ -53,10 +53,10 @@ export function designOf(source: string, options: Partial<ServerOptions> = {}, o
   return serverDesign(join(folderWith({ "store.cjs": source, ...others }), "store.cjs"), { ...ADAPTER, ...options });
 }
 
-/** Returns a fault that strikes every node. Times are milliseconds, and the writes come at 10, 20 and 30. */
+/** Returns a fault that hits every node. Times are milliseconds, and the writes come at 10, 20 and 30. */
 export function fault(at: number, lasts: number, what: Fault, step?: Step): PlannedFault {
   return {
-    ...strike(at * MILLISECOND, lasts * MILLISECOND, ALL_NODES, what),
+    ...inject(at * MILLISECOND, lasts * MILLISECOND, ALL_NODES, what),
     ...(step && { trigger: { step, nth: 1 } }),
   };
 }

@@ -18,7 +18,7 @@ import type { ClientPlan, PlannedOperation } from "../../../../runs/plans/plan.t
 import { runPlanOn } from "../../../../runs/run.ts";
 import { fitToWorkload } from "../../../../runs/workloads/fit-plan.ts";
 import { scenarios } from "../../../../scenarios/catalogue.ts";
-import { strike } from "../../../../scenarios/schedules/schedule.ts";
+import { inject } from "../../../../scenarios/schedules/schedule.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
 import { textOf } from "../../../explain/story/told.ts";
 import { saying } from "../../../support/saying.ts";
@@ -62,7 +62,7 @@ function clientWith(steps: Record<number, PlannedOperation>, more: Partial<Clien
 }
 
 function onClient(at: number, lasts: number, what: Fault): PlannedFault {
-  return strike(at * MILLISECOND, lasts * MILLISECOND, { role: "client", choice: 0 }, what);
+  return inject(at * MILLISECOND, lasts * MILLISECOND, { role: "client", choice: 0 }, what);
 }
 
 async function runWith(design: ReturnType<typeof designWith>, clients?: ClientPlan[], faults: PlannedFault[] = []) {
@@ -238,7 +238,7 @@ test("a node that has answered does not count as serving again because the progr
   expect([verdict, undecided.map(({ id }) => id)]).toEqual(["unknown", ["unknown-client-exited"]]);
 });
 
-test("an error of the library in a calm cluster is no failed read", async () => {
+test("an error of the library in a fault-free cluster is no failed read", async () => {
   const source = clientSource(
     `if (key === "k" && (globalThis.count = (globalThis.count ?? 0) + 1) === 3) throw new Error("stale")`,
   );
@@ -266,7 +266,7 @@ test("nodes that join are started one by one, and the program asks each of them"
   expect([...asked]).toEqual(["n0", "n1", "n2"].map((node) => `asks ${node}:80 of n0:80,n1:80,n2:80`));
 });
 
-test("a fault for the leader strikes the node that `leads` names, whichever the program asks", async () => {
+test("a fault for the leader hits the node that `leads` names, whichever the program asks", async () => {
   const start = `if (require("node:os").hostname() === "n2") console.log("elected")`;
   const folder = folderWith({ "store.cjs": storeSource({ start }), "client.cjs": clientSource(`server = servers[0]`) });
   const design = serverDesign(join(folder, "store.cjs"), {
@@ -275,9 +275,9 @@ test("a fault for the leader strikes the node that `leads` names, whichever the 
     clientProgram: join(folder, "client.cjs"),
     leads: (line) => (line === "elected" ? true : undefined),
   });
-  const kill = strike(100 * MILLISECOND, 10 * MILLISECOND, { role: "leader", choice: 0 }, { kind: "kill" });
+  const kill = inject(100 * MILLISECOND, 10 * MILLISECOND, { role: "leader", choice: 0 }, { kind: "kill" });
   const { verdict, faults } = await run(design, [kill]);
-  expect([verdict, faults[0]?.strike?.hosts]).toEqual(["holds", ["n2"]]);
+  expect([verdict, faults[0]?.injection?.hosts]).toEqual(["holds", ["n2"]]);
 });
 
 test("an operator reads what the program has written, and the program goes on after the operator's restart", async () => {

@@ -10,7 +10,7 @@ import type { Plan } from "../../../../runs/plans/plan.ts";
 import { runPlanOn } from "../../../../runs/run.ts";
 import { checklistScenarioOf } from "../../../../scenarios/checklist/checklist.ts";
 import { completeScenario } from "../../../../scenarios/definition/complete-scenario.ts";
-import { surveyDesign } from "../../../../scenarios/survey/design-survey.ts";
+import { profileDesign } from "../../../../scenarios/profile/design-profile.ts";
 import { storageFaultsOf } from "../../../../scenarios/storage-faults/scenario.ts";
 import { COMMON_FAULTS, tolerates } from "../../../../topologies/definition/fault-model.ts";
 import { designOf, fault, run, SAVE, storeSource } from "../../node/hosted/support.ts";
@@ -38,7 +38,7 @@ test("a server that repeats a failed sync loses an acknowledged write", async ()
 
 test("some plans of storage-faults drop pages, and show that loss", async () => {
   const design = checkedTopology("store", designOf(storeSource({ save: RETRIES })));
-  const scenario = storageFaultsOf(design, await surveyDesign(design, thisThread));
+  const scenario = storageFaultsOf(design, await profileDesign(design, thisThread));
   const plans = Array.from({ length: 20 }, (_, seed) => drawPlan(scenario, "store", seed));
   const dropping = plans.filter(({ faults }) =>
     faults.some(({ fault: each }) => "mode" in each && each.mode === "marked-clean"),
@@ -59,7 +59,7 @@ test("a server that stops at a failed sync, and then appends behind the cached p
     fs.fsyncSync(log)`;
   const save = 'fs.writeFileSync(log, line + " ".repeat(4096)); fs.fsyncSync(log); answer();';
   const design = checkedTopology("store", designOf(storeSource({ start, save }), { fileSystem: "ext4" }));
-  const scenario = checklistScenarioOf("check-failed-sync", design, await surveyDesign(design, thisThread));
+  const scenario = checklistScenarioOf("check-failed-sync", design, await profileDesign(design, thisThread));
   const plans = [1, 2, 3, 4, 5, 6].map((seed) => drawPlan(scenario, "store", seed));
   const findKinds = async (keepsPages: boolean) => {
     const kinds: string[] = [];

@@ -34,7 +34,10 @@ test.each<[object, string | RegExp]>([
 
 test("the adapter check outlasts a wrong read, and meanwhile names it rather than a follower's refusal", () => {
   const adapterCheck = new AdapterCheck(builtInMethods(["read", "write"]));
-  const call = { blame: (_: string, deed: string) => new Error(deed), describe: () => "GET /k → 200" } as AdapterCall;
+  const call = {
+    blame: (_: string, userAction: string) => new Error(userAction),
+    describe: () => "GET /k → 200",
+  } as AdapterCall;
   const answer = (reply: ClientReply): void =>
     adapterCheck.step && adapterCheck.judge(adapterCheck.step, "n0", reply, call);
   for (const reply of [found(null), found("old"), failed("unavailable", "")]) answer(reply);

@@ -228,7 +228,7 @@ test("a program in memory is told what to do, and its report and its case have i
   });
 });
 
-test("a function for the arguments gets the usual value of a declared setting", { tags: ["slow"] }, async () => {
+test("a function for the arguments gets the default value of a declared setting", { tags: ["slow"] }, async () => {
   const seen: unknown[] = [];
   const args: WasiOptions["args"] = ({ settings }) => {
     seen.push(settings.tableBytes);

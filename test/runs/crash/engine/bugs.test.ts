@@ -28,7 +28,7 @@ describe("published bugs of storage engines", () => {
     const workload = crashWorkloads.get(failure.workload) as CrashWorkload;
     const common = { drain: new NodeDrain(), parts: bug.plant.parts, seed };
     if (fault !== undefined) {
-      const again = await new ErrorExplorer(workload, { ...common, model, every: 1, bound: 8 }).strike(fault);
+      const again = await new ErrorExplorer(workload, { ...common, model, every: 1, bound: 8 }).inject(fault);
       expect(again.failures).not.toEqual([]);
     } else if (damage !== undefined) {
       const again = await new RotExplorer(workload, { ...common, moments: 1, bits: 1 }).tryOne(
@@ -77,7 +77,7 @@ describe("published bugs of storage engines", () => {
   it("does not blame the engine for a lock that stays because the call that releases it has failed", async () => {
     const options = { drain: new NodeDrain(), seed: 1, every: 1, bound: 1 };
     const explorer = new ErrorExplorer(crashWorkloads.get("reopen") as CrashWorkload, options);
-    const { errors, failures } = await explorer.strike({ call: 22, text: "unlock /db/LOCK", fault: "EIO:before" });
+    const { errors, failures } = await explorer.inject({ call: 22, text: "unlock /db/LOCK", fault: "EIO:before" });
     expect({ errors, failures }).toEqual({ errors: 1, failures: [] });
   });
 

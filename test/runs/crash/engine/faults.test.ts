@@ -19,7 +19,7 @@ function workloadOf(name: string): CrashWorkload {
 }
 
 /** Injects a fault into each matching call, one per run. */
-async function strikeAll(
+async function injectAll(
   name: string,
   fault: FaultName,
   calls: RegExp,
@@ -34,9 +34,9 @@ async function strikeAll(
     points: false,
   });
   const explorer = new ErrorExplorer(workload, { ...options, every: 1, bound: 8, maxFailures: Infinity });
-  const struck = recording.calls.filter(({ text }) => calls.test(text));
+  const injected = recording.calls.filter(({ text }) => calls.test(text));
   let report: ErrorReport | undefined;
-  for (const { index: call, text } of struck) report = await explorer.strike({ call, text, fault });
+  for (const { index: call, text } of injected) report = await explorer.inject({ call, text, fault });
   if (report === undefined) throw new TypeError(`${name} makes no such call`);
   return report;
 }
@@ -58,11 +58,11 @@ it.each([
   const common = { drain: new NodeDrain(), seed: 1, parts: defaultEngineParts, slabs: new SlabPool(), points: false };
   const options = { ...common, model: "strict" } as const;
   const healthy = await recordWorkload(workloadOf(name), options);
-  const struck = healthy.calls.filter(({ text }) => calls.test(text));
-  expect(struck).not.toEqual([]);
-  for (const { index: call } of struck) {
-    const strike = { call, fault: { kind: "error", ...error } } as const;
-    const { problems, errors, reported } = await recordWorkload(workloadOf(name), { ...options, strike });
+  const injected = healthy.calls.filter(({ text }) => calls.test(text));
+  expect(injected).not.toEqual([]);
+  for (const { index: call } of injected) {
+    const injection = { call, fault: { kind: "error", ...error } } as const;
+    const { problems, errors, reported } = await recordWorkload(workloadOf(name), { ...options, injection });
     expect(problems).toEqual([]);
     expect(errors.length + reported.length).toBeGreaterThan(0);
   }
@@ -111,7 +111,7 @@ describe("damage after a clean close", { tags: ["slow"] }, () => {
 });
 
 it("a failed sync that only a reader is told of may show as damage", { tags: ["slow"] }, async () => {
-  const { failures, byFault } = await strikeAll("library", "sync-failure:reported-once", /^fdatasync .*log/);
+  const { failures, byFault } = await injectAll("library", "sync-failure:reported-once", /^fdatasync .*log/);
   expect(failures).toEqual([]);
   expect(byFault.get("sync-failure:reported-once")?.noticed).toBeGreaterThan(0);
 });
@@ -157,8 +157,8 @@ describe("disk faults", () => {
     "finds the bug of an engine that ignores damage: %s",
     { tags: ["slow"] },
     async (_what, name, fault, calls, careless) => {
-      expect((await strikeAll(name, fault, calls, careless)).failures).not.toEqual([]);
-      expect((await strikeAll(name, fault, calls)).failures).toEqual([]);
+      expect((await injectAll(name, fault, calls, careless)).failures).not.toEqual([]);
+      expect((await injectAll(name, fault, calls)).failures).toEqual([]);
     },
   );
 });

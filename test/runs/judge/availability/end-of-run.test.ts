@@ -50,7 +50,7 @@ function withStandby({ recovery = 0, answer, ...more }: Standby): Topology {
 const afterRestart = (reply: Promise<ClientReply> | ClientReply) => (host: Host) =>
   host.incarnation > 1 ? reply : undefined;
 
-/** A client writes, and reads from the standby. Then a fault strikes the standby. */
+/** A client writes, and reads from the standby. Then a fault hits the standby. */
 function outage(kind: "kill" | "wipe" = "kill", rest: Partial<Plan> = {}): Plan {
   const on = { role: "replica", choice: 0 } as const;
   const steps = [

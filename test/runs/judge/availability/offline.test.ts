@@ -7,9 +7,9 @@ const out = (host: string, from: number, to: number) => ({ hosts: [host], from: 
 const writes = (key: string, outcome: string, ...seconds: number[]) =>
   seconds.map((at) => ({ key, outcome, readOnly: false, invoked: at * SECOND, returned: { time: at * SECOND + 1 } }));
 
-function offlineKeys(strikes: object[], attempts: object[]): unknown[] {
+function offlineKeys(injections: object[], attempts: object[]): unknown[] {
   const operations = attempts.map((each, index) => ({ ...each, index }));
-  return findOfflineKeys({ strikes, operations, time: 20 * SECOND } as Evidence).map(
+  return findOfflineKeys({ injections, operations, time: 20 * SECOND } as Evidence).map(
     ({ message }) => message.params["key"],
   );
 }
@@ -38,6 +38,6 @@ test.each([
     writes("x", "fail", 9, 12, 14),
   ],
   ["the clients stop trying early", [out("a", 0, 8)], writes("x", "fail", 1, 2, 3)],
-])("no key is offline if %s", (_, strikes, attempts) => {
-  expect(offlineKeys(strikes, attempts)).toEqual([]);
+])("no key is offline if %s", (_, injections, attempts) => {
+  expect(offlineKeys(injections, attempts)).toEqual([]);
 });

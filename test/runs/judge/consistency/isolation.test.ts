@@ -32,7 +32,7 @@ function judgeTransactions(transactions: readonly Transaction[], ...promises: Mo
     observed: [],
     crashes: [],
     broken: [],
-    calmUntil: Infinity,
+    faultFreeUntil: Infinity,
     damageFrom: Infinity,
     clientsPaused: false,
     healing: undefined,

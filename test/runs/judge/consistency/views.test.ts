@@ -125,8 +125,8 @@ describe("the operations that a durability promise covers", () => {
     const kept = (lastEpoch: number, wiped: string): string => {
       const writes = history(["write", "a", 9, 1], ["write", "b", lastEpoch, 2]);
       const atNode = writes.map((each) => ({ ...each, node: "node-3" }));
-      const strikes = [{ kind: "wipe" as const, hosts: [wiped], from: Infinity, to: Infinity }];
-      return shown(keptPromises(atNode, new Map(), { except: "unreplicated-tail" }, strikes));
+      const injections = [{ kind: "wipe" as const, hosts: [wiped], from: Infinity, to: Infinity }];
+      return shown(keptPromises(atNode, new Map(), { except: "unreplicated-tail" }, injections));
     };
     expect(kept(5, "node-3")).toBe("write a info, write b ok");
     expect(kept(5, "node-1")).toBe("write a ok, write b ok");

@@ -60,7 +60,7 @@ function savingEvery(interval: Duration, more: Partial<Design> = {}, bound = BOU
   });
 }
 
-const striking = (kind: FaultKind, at: Duration, lasts = 10 * MILLISECOND) =>
+const injecting = (kind: FaultKind, at: Duration, lasts = 10 * MILLISECOND) =>
   ({ fault: { kind }, on: { role: "node", choice: 0 }, at, lasts, duringWrite: false }) as PlannedFault;
 
 /** Each of `count` keys is written and read, one after the other, 20 ms apart. */
@@ -73,7 +73,7 @@ function writing(count: number, faults: readonly PlannedFault[], then: readonly 
 const statusOf = ({ tested }: RunReport) => tested.promises.find(({ property }) => property === "loss-bounded")?.status;
 
 describe("a design that may lose its last 300 ms", () => {
-  const crash = striking("kill", 690 * MILLISECOND);
+  const crash = injecting("kill", 690 * MILLISECOND);
 
   test("comes to harm that it allows if it loses less, although reads have seen what is lost", async () => {
     const report = await runOn(savingEvery(OFTEN), writing(35, [crash]));
@@ -99,7 +99,7 @@ describe("a design that may lose its last 300 ms", () => {
   );
 
   test("is not excused by a harmless fault soon after the change", async () => {
-    const report = await runOn(savingEvery(RARELY), writing(1, [striking("pause", 50 * MILLISECOND), crash]));
+    const report = await runOn(savingEvery(RARELY), writing(1, [injecting("pause", 50 * MILLISECOND), crash]));
     expect(report.findings.map(({ kind }) => kind)).toContain("lost-write");
   });
 
@@ -109,16 +109,16 @@ describe("a design that may lose its last 300 ms", () => {
     ["and then leaves it enough time", 100, ["lost-write"]],
   ])("with `unless`, is excused only without calm: a fault delays it %s", async (_, lasts, kinds) => {
     const promises = [{ property: "loss-bounded", bound: BOUND, unless: "delayed" }] as const;
-    const pause = striking("pause", 50 * MILLISECOND, lasts * MILLISECOND);
+    const pause = injecting("pause", 50 * MILLISECOND, lasts * MILLISECOND);
     const { findings } = await runOn(savingEvery(RARELY, { promises }), writing(1, [pause, crash]));
     expect(findings.map(({ kind }) => kind)).toEqual(kinds);
   });
 
   test("is not excused for what it acknowledged after the fault", async () => {
-    const early = striking("kill", 0);
+    const early = injecting("kill", 0);
     const late = clientDoing("client", [write("k", "v"), read("k")], { wait: 380 * MILLISECOND });
     const report = await runOn(savingEvery(RARELY), {
-      ...writing(0, [early, striking("kill", 750 * MILLISECOND)]),
+      ...writing(0, [early, injecting("kill", 750 * MILLISECOND)]),
       clients: [late],
     });
     expect(report.findings.map(({ kind }) => kind)).toContain("lost-write");
@@ -146,7 +146,7 @@ describe("a design that may lose its last 300 ms", () => {
         };
       },
     };
-    const report = await runOn(forgetful, writing(35, [striking("kill", 200 * MILLISECOND)]));
+    const report = await runOn(forgetful, writing(35, [injecting("kill", 200 * MILLISECOND)]));
     const keys = report.findings
       .filter(({ kind }) => kind === "nonlinearizable")
       .map(({ operation = -1 }) => report.operations[operation]?.key);
@@ -155,8 +155,8 @@ describe("a design that may lose its last 300 ms", () => {
 
   test.each([
     ["no fault strikes", writing(35, [])],
-    ["the fault cannot cost data", writing(35, [striking("pause", 690 * MILLISECOND)])],
-    ["every change is younger than the bound", writing(5, [striking("kill", 200 * MILLISECOND)])],
+    ["the fault cannot cost data", writing(35, [injecting("pause", 690 * MILLISECOND)])],
+    ["every change is younger than the bound", writing(5, [injecting("kill", 200 * MILLISECOND)])],
     ["the only old change is replaced afterwards", writing(1, [crash], [write("k0", "new")])],
   ])("is not said to keep its promise if %s", async (_, plan) => {
     const report = await runOn(savingEvery(RARELY), plan);
@@ -168,7 +168,7 @@ describe("a design that may lose its last 300 ms", () => {
 });
 
 describe.each(["register", "counter", "set", "bank", "list-append"])("with the workload %s", (workload) => {
-  const crashes = [striking("power-loss", 70 * MILLISECOND), striking("kill", 140 * MILLISECOND)];
+  const crashes = [injecting("power-loss", 70 * MILLISECOND), injecting("kill", 140 * MILLISECOND)];
   async function outcomes(interval: Duration): Promise<RunReport[]> {
     const [design, reports] = [savingEvery(interval, {}, 40 * MILLISECOND), [] as RunReport[]];
     for (const seed of [1, 2, 3])

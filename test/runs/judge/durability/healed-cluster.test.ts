@@ -28,7 +28,7 @@ function judged(final: string | null, asked?: SyncMode) {
     observed: [],
     crashes: [],
     broken: [],
-    calmUntil: 0,
+    faultFreeUntil: 0,
     clientsPaused: false,
     healing: { at: 90, recovered: 1, converged: 1, replicas: [] },
     clientsFinished: true,

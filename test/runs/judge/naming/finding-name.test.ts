@@ -52,7 +52,7 @@ function namesIn(steps: readonly Step[], nodes = ["a"]): Record<string, string> 
     observed,
     crashes: [],
     broken: [],
-    calmUntil: 0,
+    faultFreeUntil: 0,
     damageFrom: Infinity,
     clientsPaused: false,
     healing: { at: healedAt, recovered: 0, converged: 0, replicas: [], leftovers: [], restedFor: 0 },

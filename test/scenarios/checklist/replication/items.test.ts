@@ -2,10 +2,10 @@
 import { expect, test } from "vitest";
 import { runQuickly, thisThread } from "../../../../hunt/plan-runner.ts";
 import { isEvent } from "../../../../runs/events.ts";
-import type { StrikeReport } from "../../../../runs/faults/fault-report.ts";
+import type { InjectionReport } from "../../../../runs/faults/fault-report.ts";
 import { parsePlan } from "../../../../runs/plans/plan-schema.ts";
 import { topologies } from "../../../../topologies/families.ts";
-import { Course } from "../../../../scenarios/checklist/course.ts";
+import { ItemPlan } from "../../../../scenarios/checklist/item-plan.ts";
 import type { Item, Subject } from "../../../../scenarios/checklist/item.ts";
 import { listCatchUpItems } from "../../../../scenarios/checklist/replication/catch-up-items.ts";
 import { listElectionItems } from "../../../../scenarios/checklist/replication/election-items.ts";
@@ -13,38 +13,40 @@ import { listWatchedIsolations } from "../../../../scenarios/checklist/replicati
 import { listMessageItems } from "../../../../scenarios/checklist/replication/message-items.ts";
 import type { MessagePoint } from "../../../../scenarios/checklist/replication/message-points.ts";
 import { listRejoinItems } from "../../../../scenarios/checklist/replication/rejoin-items.ts";
-import { surveyDesign } from "../../../../scenarios/survey/design-survey.ts";
-import { calmPlan, SURVEYED } from "../../../../scenarios/survey/survey-plan.ts";
+import { profileDesign } from "../../../../scenarios/profile/design-profile.ts";
+import { faultFreePlan, PROFILED } from "../../../../scenarios/profile/profile-plan.ts";
 import { NamedStream } from "../../../../sim/random.ts";
 import { RetainedTrace } from "../../../../sim/trace.ts";
 import type { Topology } from "../../../../topologies/definition/topology.ts";
 
 /** The items are for real programs, but a model reaches the same states much sooner, and has every operation. */
 const design = topologies.get("raft:read-index") as Topology;
-let surveyed: Promise<Subject> | undefined;
-const surveyRaft = () => (surveyed ??= surveyDesign(design, thisThread).then((survey) => ({ ...survey, design })));
+let profiled: Promise<Subject> | undefined;
+const profileRaft = () => (profiled ??= profileDesign(design, thisThread).then((profile) => ({ ...profile, design })));
 
 function planItem(subject: Subject, item: Item) {
-  const course = new Course(design, subject, new NamedStream("items"));
-  item.plan(course);
-  const drawn = course.finish();
-  return parsePlan({ ...calmPlan(design), ...drawn, cluster: { ...drawn.cluster, settings: SURVEYED.settings } });
+  const builder = new ItemPlan(design, subject, new NamedStream("items"));
+  item.plan(builder);
+  const drawn = builder.finish();
+  return parsePlan({ ...faultFreePlan(design), ...drawn, cluster: { ...drawn.cluster, settings: PROFILED.settings } });
 }
 
 async function runItem(list: (subject: Subject) => Item[], place = 0) {
-  const subject = await surveyRaft();
+  const subject = await profileRaft();
   const trace = new RetainedTrace();
   const report = await runQuickly(design, planItem(subject, list(subject)[place]), { trace });
   const takeovers = trace.records.filter(({ data }) => isEvent(data, "became-leader"));
-  const listStrikes = (kind: string) =>
-    report.faults.flatMap(({ planned, strike }) => (planned.fault.kind === kind && strike !== undefined ? strike : []));
+  const listInjections = (kind: string) =>
+    report.faults.flatMap(({ planned, injection }) =>
+      planned.fault.kind === kind && injection !== undefined ? injection : [],
+    );
   expect(report.verdict).toBe("holds");
-  return { ...report, takeovers, listStrikes };
+  return { ...report, takeovers, listInjections };
 }
 
 test("clients use every operation through a failover, and some wait for longer than the leader is cut off", async () => {
-  const { operations, listStrikes, takeovers } = await runItem(listWatchedIsolations);
-  const [cut] = listStrikes("partition");
+  const { operations, listInjections, takeovers } = await runItem(listWatchedIsolations);
+  const [cut] = listInjections("partition");
   const used = new Set(operations.filter(({ by }) => by === "client").map(({ op }) => op));
   for (const op of ["write", "delete", "cas", "scan", "increment", "add", "deposit", "transfer", "txn"])
     expect(used).toContain(op);
@@ -55,16 +57,16 @@ test("clients use every operation through a failover, and some wait for longer t
 });
 
 test("while the nodes fail in turn, a leader that was cut off and killed leads again", async () => {
-  const { listStrikes, takeovers } = await runItem(listRejoinItems);
-  const { hosts, primary, to } = listStrikes("kill")[2] as StrikeReport;
+  const { listInjections, takeovers } = await runItem(listRejoinItems);
+  const { hosts, primary, to } = listInjections("kill")[2] as InjectionReport;
   expect(primary).toBe(true);
   expect(takeovers.filter(({ time }) => time > to).map(({ host }) => host)).toContain(hosts[0]);
   expect(new Set(takeovers.map(({ host }) => host)).size).toBe(3);
 });
 
 test("a replica that has caught up must lead, and answers for what it has missed", async () => {
-  const { listStrikes, operations } = await runItem(listCatchUpItems);
-  const [absence, , second] = listStrikes("kill");
+  const { listInjections, operations } = await runItem(listCatchUpItems);
+  const [absence, , second] = listInjections("kill");
   const isDuring = ({ from, to }: typeof absence, time: number) => time > from && time < to;
   const answered = operations.filter(({ outcome }) => outcome === "ok");
   const deleted = answered.find(({ op, invoked }) => op === "delete" && isDuring(absence, invoked));
@@ -76,17 +78,17 @@ test("a replica that has caught up must lead, and answers for what it has missed
 });
 
 test("a voter restarts at the moment at which the winner of its vote is cut off", async () => {
-  const { listStrikes, takeovers } = await runItem(listElectionItems);
-  const cuts = listStrikes("partition").filter(({ hosts }) => hosts.length === 1);
+  const { listInjections, takeovers } = await runItem(listElectionItems);
+  const cuts = listInjections("partition").filter(({ hosts }) => hosts.length === 1);
   expect(cuts).toHaveLength(3);
   for (const { from, hosts } of cuts) {
     expect(takeovers.find(({ time }) => time === from)?.host).toBe(hosts[0]);
-    expect(listStrikes("kill").filter((kill) => kill.from === from)).toHaveLength(1);
+    expect(listInjections("kill").filter((kill) => kill.from === from)).toHaveLength(1);
   }
 });
 
 test("messages that all have one name get items for each phase and role, and named ones first for each name", async () => {
-  const subject = await surveyRaft();
+  const subject = await profileRaft();
   const listEarlyAims = (messagePoints: MessagePoint[]) =>
     listMessageItems({ ...subject, messagePoints })
       .filter(({ needs }) => needs === "power-loss")
@@ -106,10 +108,10 @@ test("messages that all have one name get items for each phase and role, and nam
 test("a replica and the successor that it has helped to elect are killed together, before the former leader returns", async () => {
   const isWithSuccessor = (subject: Subject, item: Item) =>
     planItem(subject, item).faults.some(({ trigger }) => trigger !== undefined && "event" in trigger.step);
-  const { listStrikes, takeovers } = await runItem((subject) =>
+  const { listInjections, takeovers } = await runItem((subject) =>
     listCatchUpItems(subject).filter((item) => isWithSuccessor(subject, item)),
   );
-  const [absence, leaving, , replica, successor] = listStrikes("kill");
+  const [absence, leaving, , replica, successor] = listInjections("kill");
   expect(replica.hosts).toEqual(absence.hosts);
   expect(successor.from).toBe(replica.from);
   expect(takeovers.findLast(({ time }) => time < replica.from)?.host).toBe(successor.hosts[0]);
@@ -118,21 +120,21 @@ test("a replica and the successor that it has helped to elect are killed togethe
 });
 
 test("a replica's catch-up is interrupted whichever message reaches it first", async () => {
-  const { faults, listStrikes } = await runItem(listCatchUpItems);
+  const { faults, listInjections } = await runItem(listCatchUpItems);
   const aimed = faults.filter(({ planned }) => planned.trigger !== undefined);
   expect(aimed.map(({ fate }) => fate)).toEqual(["fired", "fired", "fired"]);
-  expect(aimed[0].strike?.from).toBeGreaterThan(listStrikes("kill")[0].to);
+  expect(aimed[0].injection?.from).toBeGreaterThan(listInjections("kill")[0].to);
 });
 
 test("without reports of leaders, a voter restarts while two nodes wait with changes of one key", async () => {
-  const { listStrikes, operations } = await runItem((subject) =>
+  const { listInjections, operations } = await runItem((subject) =>
     listElectionItems({ ...subject, rare: [], usual: [] }),
   );
-  const [restart] = listStrikes("kill");
+  const [restart] = listInjections("kill");
   const waiting = operations.filter(({ invoked, completed }) => invoked < restart.from && completed > restart.from);
   expect(waiting.map(({ readOnly }) => readOnly)).toEqual([false, false]);
   expect(
-    listStrikes("disk-stall")
+    listInjections("disk-stall")
       .slice(0, 2)
       .map(({ to }) => to > restart.to),
   ).toEqual([true, true]);

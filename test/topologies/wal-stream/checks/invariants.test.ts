@@ -151,7 +151,7 @@ describe("a mistake in the design breaks an invariant:", () => {
   /** Writes to semi-synchronous WAL streaming in which some classes are replaced. @returns the broken invariant */
   async function brokenBy(
     parts: Partial<WalStreamParts>,
-    strike: (story: Story) => unknown = () => 0,
+    inject: (story: Story) => unknown = () => 0,
   ): Promise<string> {
     const topology = walStream({
       ...walStreamSemi,
@@ -163,7 +163,7 @@ describe("a mistake in the design breaks an invariant:", () => {
       for (let round = 0; round < 20; round++) {
         await Promise.all(["a", "b", "c", "d"].map((key) => story.write(key, "v".repeat(100))));
         await story.sleep(10);
-        if (round === 0) strike(story);
+        if (round === 0) inject(story);
       }
     });
     return outcome.then(

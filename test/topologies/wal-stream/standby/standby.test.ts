@@ -13,7 +13,7 @@ import { LoneFailover } from "../../../../topologies/wal-stream/standby/lone-fai
 import { walStreamStandby } from "../../../../topologies/wal-stream/standby/standby.ts";
 import { Story } from "../support/story.ts";
 
-/** A story of two nodes, with a person on call. */
+/** A story of two nodes, with an operator on call. */
 class Pair extends Story {
   private readonly design: Topology;
 
@@ -28,7 +28,7 @@ class Pair extends Story {
     });
   }
 
-  /** Waits until a node is the primary in a certain way, and the person's monitoring has shown it. */
+  /** Waits until a node is the primary in a certain way, and the operator's monitoring has shown it. */
   async runs(node: string, standby: NodeStatus["standby"]): Promise<void> {
     await this.until(() => this.state(node)?.fields["standby"] === standby);
     await this.sleep(1_000);
@@ -69,13 +69,13 @@ class Forgetful extends LoneFailover {
   }
 }
 
-/** The person on call does not remember which node ran alone. */
+/** The operator on call does not remember which node ran alone. */
 const forgetful: Topology = {
   ...walStreamStandby,
   onCall: (host, config, how) => onCall(host, new Forgetful(host, { ...config, replicas: 1 }), how),
 };
 
-test("without a person, no write is acknowledged while the standby is lost", async () => {
+test("without an operator, no write is acknowledged while the standby is lost", async () => {
   await new Pair().run(async (story) => {
     expect([...story.cluster.machines.keys()]).toEqual(["node-1", "node-2"]);
     story.machine("node-2").powerLoss();
@@ -104,7 +104,7 @@ test(
 );
 
 test(
-  "a primary that is cut off acknowledges nothing, and is not let run alone when the person reaches only it",
+  "a primary that is cut off acknowledges nothing, and is not let run alone when the operator reaches only it",
   { tags: ["slow"] },
   async () => {
     await new Pair().run(async (story) => {
@@ -127,7 +127,7 @@ describe("when the node that ran alone is lost before the other has caught up", 
   }
 
   test(
-    "nobody promotes the other, not even a person who is new, and no write is lost",
+    "nobody promotes the other, not even an operator who is new, and no write is lost",
     { tags: ["slow"] },
     async () => {
       await new Pair().run(async (story) => {
@@ -143,7 +143,7 @@ describe("when the node that ran alone is lost before the other has caught up", 
     },
   );
 
-  test("a person who forgets that loses a write, and an invariant says so", { tags: ["slow"] }, async () => {
+  test("an operator who forgets that loses a write, and an invariant says so", { tags: ["slow"] }, async () => {
     const told = new Pair(forgetful).run(async (story) => {
       await swap(story);
       await story.runs("node-2", "alone");

@@ -17,7 +17,7 @@ async function run(program: (story: Story) => Promise<void>): Promise<void> {
 
 const ACKNOWLEDGED = /^ok /;
 
-test("a replica replaces a lost primary without a person, and keeps what it has received", async () => {
+test("a replica replaces a lost primary without an operator, and keeps what it has received", async () => {
   await run(async (story) => {
     story.machine("node-1").kill();
     await story.sleep(35_000);

@@ -21,7 +21,7 @@ const run = (program: (story: Story) => Promise<void>): Promise<string> =>
     await program(story);
   });
 
-test("a primary that is lost is replaced by a replica once its lease has expired, without a person", async () => {
+test("a primary that is lost is replaced by a replica once its lease has expired, without an operator", async () => {
   const outcome = await run(async (story) => {
     await story.write("k", "a");
     story.say("node-1 is killed");
