@@ -51,6 +51,11 @@ export default defineConfig({
         name: "long",
         description: "Takes more than about three seconds, so only the second tier of the gate runs it.",
       },
+      {
+        name: "posix",
+        description: "Needs a real disk, symbolic links or a shell of Linux or macOS, so Windows skips it.",
+        skip: process.platform === "win32",
+      },
     ],
     // Hunts would otherwise write their page into the checkout, and a test could get the profile of another.
     env: { FAULTLINE_HUNT_PAGE: "off", FAULTLINE_CACHE: "off" },

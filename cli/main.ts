@@ -34,7 +34,9 @@ process.on("SIGTERM", () => {
   setTimeout(() => process.exit(ExitCode.INTERRUPTED), TIME_TO_STOP).unref();
 });
 
-const language = languageOf(process.env);
+// Windows has no variables for the language. Elsewhere, Intl would only repeat them, and takes long to load.
+const system = process.platform === "win32" && { LANG: Intl.DateTimeFormat().resolvedOptions().locale };
+const language = languageOf({ ...system, ...process.env });
 const err = terminal(process.stderr, language);
 let exitCode: number | undefined = undefined;
 // Users' modules run in this process. If one calls process.exit(), that must not pass for the command's success.

@@ -38,7 +38,11 @@ export function fileReplay(file: string): string {
   return formatCommand("replay", file);
 }
 
-/** Quotes a word for a shell if necessary. */
+/**
+ * Quotes a word for a shell if necessary. Only double quotes work in sh, cmd.exe and PowerShell alike, so single quotes
+ * are left for words with a character that some shell interprets within double quotes.
+ */
 export function shellWord(word: string): string {
-  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+  if (/^[\w@%+=:,./-]+$/.test(word)) return word;
+  return /["$`!\n“”„]|\\\\|\\$/.test(word) ? `'${word.replaceAll("'", `'\\''`)}'` : `"${word}"`;
 }

@@ -1,6 +1,6 @@
 /** The hashes of host folders and disk images, as a case has them. */
 import { existsSync, realpathSync } from "node:fs";
-import { dirname, isAbsolute, join, relative } from "node:path";
+import { dirname, isAbsolute, join, relative, sep } from "node:path";
 import { foldersUp } from "../files/folders-up.ts";
 import { isWithin } from "../programs/files/resolve-path.ts";
 import { isOwnDesign } from "../topologies/definition/family.ts";
@@ -20,8 +20,8 @@ export function nameFromAdapter(hashes: Hashes, designWord: string): Hashes {
   const home = dirname(realpathSync(file));
   const project = findProject(home);
   const rename = (name: string): string => {
-    if (!isAbsolute(name) || project === undefined || !isWithin(name, project)) return name;
-    const path = relative(home, name);
+    if (!isAbsolute(name) || project === undefined || !isWithin(withSlashes(name), withSlashes(project))) return name;
+    const path = withSlashes(relative(home, name));
     return /^\.\.(\/|$)/.test(path) ? path : `./${path}`;
   };
   return Object.fromEntries(Object.entries(hashes).map(([name, hash]) => [rename(name), hash]));
@@ -42,4 +42,8 @@ export function listChangedFolders(saved: Hashes, present: Hashes): string[] {
     );
   };
   return [...new Set([...listUnmatched(present, saved), ...listUnmatched(saved, present)])];
+}
+
+function withSlashes(path: string): string {
+  return path.replaceAll(sep, "/");
 }

@@ -35,7 +35,7 @@ export function findAdapterInputs(path: string): AdapterInputs | undefined {
  */
 export function listNamedVariables(path: string): string[] {
   const own = filesOfModule(path).filter(
-    (file, place) => /\.[cm]?[jt]s$/.test(file) && (place === 0 || !file.includes("/node_modules/")),
+    (file, place) => /\.[cm]?[jt]s$/.test(file) && (place === 0 || !/[\\/]node_modules[\\/]/.test(file)),
   );
   const names = own.flatMap((file) => {
     const source = readFileSync(file, "utf8");

@@ -2,7 +2,7 @@
 import { ALL_GROUPS, describeTestJob, SHORT_OUTPUT, THOROUGH } from "./gate-tests.js";
 import { BUNDLED_FOLDERS, PORTABLE_FOLDERS, SIMULATED_FOLDERS } from "./source-folders.js";
 
-/** @typedef {"chromium" | "firefox" | "cc" | "compilers" | "servers" | "nodes"} Need */
+/** @typedef {"chromium" | "firefox" | "cc" | "compilers" | "servers" | "nodes" | "wine"} Need */
 
 /**
  * @typedef {object} Job
@@ -257,6 +257,13 @@ export const SECOND_TIER = [
     commands: ["npm run test:deploy"],
     inputs: ["cli", "deploy", ".github", "test/deploy", "test/package"],
     waits: true,
+  },
+  {
+    name: "other-systems",
+    // Under Wine, the bundler would lack its library for Windows, so Linux builds first.
+    commands: ["npm run build", "node test/other-systems/run.js windows", "node test/other-systems/run.js macos"],
+    inputs: ["cli", "files", "loading", "hunt", "host/nodejs", "programs", "test/other-systems"],
+    needs: ["wine"],
   },
   {
     name: "cluster",

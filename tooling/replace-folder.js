@@ -18,8 +18,10 @@ export async function replaceFolder(target, make) {
     renameSync(fresh, target);
   } catch (error) {
     // Another build put its folder there between the two renames. Keep that one, as it is equally good.
+    // Windows reports that with EPERM, and also refuses to rename a folder that a running command uses.
     const code = /** @type {NodeJS.ErrnoException} */ (error).code;
-    if (code !== "ENOTEMPTY" && code !== "EEXIST") throw error;
+    const isTaken = code === "EPERM" && existsSync(fresh) && existsSync(target) && !existsSync(old);
+    if (code !== "ENOTEMPTY" && code !== "EEXIST" && !isTaken) throw error;
   } finally {
     rmSync(fresh, { recursive: true, force: true });
     rmSync(old, { recursive: true, force: true });

@@ -72,7 +72,11 @@ const isThorough = process.argv.includes("--thorough");
 const given = process.argv.slice(2).filter((word) => word !== "--thorough");
 const env = isThorough ? { ...process.env, FAULTLINE_THOROUGH: "1" } : process.env;
 const output = ["--reporter=./tooling/short-reporter.js", "--silent=passed-only"];
-const words = [vitest, "run", ...output, ...(isThorough ? [] : ["slow", "long"].flatMap(omitTagged)), ...given];
+const isWindows = process.platform === "win32";
+const omitted = [...(isThorough ? [] : ["slow", "long"]), ...(isWindows ? ["posix"] : [])];
+if (isWindows)
+  process.stdout.write("Skipping the tests that need a real disk, symbolic links or a shell of Linux or macOS.\n");
+const words = [vitest, "run", ...output, ...omitted.flatMap(omitTagged), ...given];
 const tested = ended(spawn(process.execPath, words, { cwd: root, env, stdio: "inherit" }));
 const outcomes = [];
 for (const name of isThorough ? ALL_CHECKS : QUICK_CHECKS) outcomes.push(await check(name));

@@ -1,4 +1,4 @@
-import { copyFileSync, mkdirSync, readdirSync, readlinkSync, symlinkSync, type Dirent } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readlinkSync, statSync, symlinkSync, type Dirent } from "node:fs";
 import { join } from "node:path";
 
 /** Node resolves imports from the real path of a module, so modules are copied. For other files, a link will do. */
@@ -17,11 +17,18 @@ export function mergeFolders(sources: readonly string[], target: string): void {
     const { entry, path } = all[0] as (typeof all)[number];
     const merged = join(target, name);
     const folders = all.flatMap((each) => (each.entry.isDirectory() ? each.path : []));
-    if (name === "node_modules" || name === ".git") symlinkSync(path, merged);
+    if (name === "node_modules" || name === ".git") link(path, merged);
     else if (entry.isDirectory()) mergeFolders(folders, merged);
     else if (entry.isFile() && MODULE.test(name)) copyFileSync(path, merged);
-    else symlinkSync(entry.isSymbolicLink() ? readlinkSync(path) : path, merged);
+    else link(path, merged, entry.isSymbolicLink() ? readlinkSync(path) : path);
   }
+}
+
+/** On Windows, symbolic links need a privilege, so a folder gets a junction and a file a copy. */
+function link(source: string, place: string, target = source): void {
+  if (process.platform !== "win32") symlinkSync(target, place);
+  else if (statSync(source).isDirectory()) symlinkSync(source, place, "junction");
+  else copyFileSync(source, place);
 }
 
 function entriesOf(folder: string): Dirent[] {

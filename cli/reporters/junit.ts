@@ -152,7 +152,7 @@ function describeSeed(
 
 /** Jenkins takes what follows the last dot for the class, so every design from a file would be the class "mjs". */
 function classOf(topology: string): string {
-  return topology.replace(/^\.\//, "").replaceAll(".", "_");
+  return topology.replaceAll("\\", "/").replace(/^\.\//, "").replaceAll(".", "_");
 }
 
 /** A test case that fails if there are problems. */

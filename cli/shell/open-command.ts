@@ -1,13 +1,14 @@
 import { shellWord } from "../../explain/replay-command.ts";
 
 /** Returns the shell command that opens a file in the browser on this operating system. */
-export function openCommand(path: string): string {
-  switch (process.platform) {
-    case "darwin":
-      return `open ${shellWord(path)}`;
-    case "win32":
-      return path.includes(" ") ? `start "" "${path}"` : `start ${path}`;
-    default:
-      return `xdg-open ${shellWord(path)}`;
-  }
+export function openCommand(
+  path: string,
+  { platform, env }: Pick<NodeJS.Process, "platform" | "env"> = process,
+): string {
+  if (platform === "darwin") return `open ${shellWord(path)}`;
+  // Unlike `start`, this program is the same in cmd.exe, PowerShell and Git Bash.
+  if (platform === "win32") return `explorer ${shellWord(path)}`;
+  // A plain distribution of WSL has no xdg-open.
+  const isWsl = env["WSL_DISTRO_NAME"] !== undefined;
+  return isWsl ? `explorer.exe "$(wslpath -w ${shellWord(path)})"` : `xdg-open ${shellWord(path)}`;
 }

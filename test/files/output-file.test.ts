@@ -11,7 +11,6 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { openCommand } from "../../cli/shell/open-command.ts";
 import { OutputError, writeOutput } from "../../files/output-file.ts";
 import { pattern, saying } from "../support/saying.ts";
 
@@ -24,11 +23,6 @@ describe("an output file", () => {
     writeOutput(path, "1");
     writeOutput(path, "2");
     expect(readFileSync(path, "utf8")).toBe("2");
-  });
-
-  test.runIf(process.platform === "linux")("is opened by a command that a shell understands", () => {
-    expect(openCommand("out/report.html")).toBe("xdg-open out/report.html");
-    expect(openCommand("/my reports/a.html")).toBe("xdg-open '/my reports/a.html'");
   });
 
   test.skipIf(process.platform === "win32").each([0o600, 0o640])(

@@ -1,11 +1,11 @@
 /** The ways in which a system call does not succeed: it fails as on Linux, is refused, or ends the run without a verdict. */
 
-import { constants } from "node:os";
 import { CallError } from "../../process/calls.ts";
 import { ProgramStopped } from "../../program.ts";
+import { ERROR_NUMBERS } from "./numbers.ts";
 
 /** A program never sees ERESTART. As in Linux, it becomes EINTR, or the call is repeated after a signal's handler. */
-const ERRNO = { ...constants.errno, ENOTCAPABLE: constants.errno.EACCES, ERESTART: 512 };
+const ERRNO = { ...ERROR_NUMBERS, ENOTCAPABLE: ERROR_NUMBERS.EACCES, ERESTART: 512 };
 export type Errno = keyof typeof ERRNO;
 /** Of two names for one number, the first one counts. */
 const NAMES = new Map(

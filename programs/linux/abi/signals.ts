@@ -1,10 +1,10 @@
 /** The numbers and layouts of signals. A set of signals is a bigint whose lowest bit stands for signal 1. */
 
-import { constants } from "node:os";
 import { USER } from "./flags.ts";
+import { SIGNAL } from "./numbers.ts";
 import { packInts } from "./words.ts";
 
-export const SIGNAL = constants.signals;
+export { SIGNAL };
 export const [FIRST_REALTIME, LAST_SIGNAL] = [32, 64];
 
 export const HANDLER = { DEFAULT: 0, IGNORE: 1 } as const;
