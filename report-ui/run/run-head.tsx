@@ -8,13 +8,14 @@ import { documentClaims } from "../../report/document/document-claims.ts";
 import { comparedBy } from "../../evaluation/saved/shipped.ts";
 import { buildHazardTable } from "../../report/hazard-table.ts";
 import { describeOnlyLag } from "../../report/hazard-text.ts";
+import type { RunOutcome } from "../../explain/recording/run-outcome.ts";
 import { RUN_SCREENS, type RunScreen } from "../../explain/timeline/moment-code.ts";
 import { mainHarm, type DataOutcome, type Harm } from "../../runs/judge/data-outcome.ts";
 import { planSize } from "../../runs/shrink/items.ts";
 import { severityOfStory } from "../../report/severity.ts";
 import { capitalise, DataSentence, DataSign } from "../shell/data-words.tsx";
 import { claimAddress } from "../shell/links.ts";
-import { usePage } from "../shell/page.ts";
+import { usePage, type Page } from "../shell/page.ts";
 import { RunBar, RunWarnings } from "./run-bar.tsx";
 import { nameOf, topicOf, type OpenedRun } from "./run-session.ts";
 
@@ -32,20 +33,7 @@ export function RunHead({ opened, screen }: { readonly opened: OpenedRun; readon
   const story = outcome?.recording?.story;
   const told = severityOfStory(story);
   const hasTitle = told !== undefined || story?.measure !== undefined;
-  const harms = outcome?.data.harms ?? [];
-  const findings = (outcome?.findings ?? []).filter(
-    ({ kind, title: { id } }, place, all) =>
-      kind !== story?.finding &&
-      id !== story?.title.id &&
-      all.findIndex((other) => other.kind === kind || other.title.id === id) === place,
-  );
-  // A harm that the mode forbids is among the findings already.
-  const others = [
-    ...findings.map(({ kind, title }) => ({ name: kind, title: page.words(title) })),
-    ...harms
-      .filter(({ harm, allowed }) => allowed && harm !== story?.harm?.harm)
-      .map(({ harm }) => ({ name: harm, title: page.say(`harm-${harm}`) })),
-  ];
+  const others = outcome === undefined ? [] : listOtherFindings(outcome, page);
   return (
     <header class="run-head" data-topic={outcome && topicOf(outcome)}>
       <div class="run-title">
@@ -159,4 +147,23 @@ function ClaimsShown({ opened: { subject, finding } }: { readonly opened: Opened
       ))}
     </p>
   );
+}
+
+/** Lists what a run shows besides the subject of its story. */
+function listOtherFindings(outcome: RunOutcome, page: Page): { name: string; title: string }[] {
+  const story = outcome.recording?.story;
+  const harms = outcome.data.harms;
+  const findings = outcome.findings.filter(
+    ({ kind, title: { id } }, place, all) =>
+      kind !== story?.finding &&
+      id !== story?.title.id &&
+      all.findIndex((other) => other.kind === kind || other.title.id === id) === place,
+  );
+  // A harm that the mode forbids is among the findings already.
+  return [
+    ...findings.map(({ kind, title }) => ({ name: kind, title: page.words(title) })),
+    ...harms
+      .filter(({ harm, allowed }) => allowed && harm !== story?.harm?.harm)
+      .map(({ harm }) => ({ name: harm, title: page.say(`harm-${harm}`) })),
+  ];
 }

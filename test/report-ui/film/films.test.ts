@@ -1,4 +1,3 @@
-import { h } from "preact";
 import { expect, test } from "vitest";
 import { SHIPPED } from "../../../evaluation/saved/shipped.ts";
 import { NodeDrain } from "../../../host/nodejs/drain.ts";
@@ -7,7 +6,6 @@ import { languages, say } from "../../../messages/render.ts";
 import { stageScript } from "../../../report-ui/film/cast.ts";
 import type { Frame } from "../../../report-ui/film/frame.ts";
 import { layOutPanel, PANEL } from "../../../report-ui/film/panel-layout.ts";
-import { Panel } from "../../../report-ui/film/panel.tsx";
 import { filmSession } from "../../../report-ui/film/record-films.ts";
 import { FILMS } from "../../../report-ui/film/recorded-films.ts";
 import { scriptAddress } from "../../../report-ui/film/script-address.ts";
@@ -18,7 +16,6 @@ import { parseRoute, type ScreenSettings } from "../../../report-ui/shell/route.
 import { buildHazardTable, withSeverity, worstFirst } from "../../../report/hazard-table.ts";
 import { DOCUMENT_DESIGNS } from "../../../scenarios/suites/comparison-suite.ts";
 import type { TraceRecord } from "../../../sim/trace.ts";
-import { draw } from "../support/drawn.ts";
 
 const HAZARDS = Object.keys(SCRIPTS) as ScriptedHazard[];
 const PANELS = HAZARDS.flatMap((hazard) =>
