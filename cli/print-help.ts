@@ -1,7 +1,7 @@
 import type { MessageId } from "../messages/english.ts";
 import { oneOf } from "../terminal/arguments.ts";
 import type { Command, CommandTable } from "./shell/command.ts";
-import { printRows, printRow, nameWidth } from "./shell/rows.ts";
+import { printRow, nameWidth } from "./shell/rows.ts";
 import {
   allOptions,
   GENERAL_OPTIONS,
@@ -11,24 +11,25 @@ import {
   type Option,
   type Syntax,
 } from "../terminal/syntax.ts";
-import { wrap, printWrapped, type Terminal } from "../terminal/terminal.ts";
+import { printWrapped, type Terminal } from "../terminal/terminal.ts";
 
 /** The maximum width of the left column. Longer commands and options get a line of their own. */
 const WIDEST_WORDS = 30;
 
-/** What most people need, in the order in which they need it. The help and the manual put these first. */
-export const MAIN_COMMANDS = ["start", "init", "hunt", "list", "run", "replay", "check"] as const;
+/** Every command, in the order in which people need them. */
+const GROUPS: readonly (readonly [MessageId, readonly Command["name"][]])[] = [
+  ["help-group-comparing", ["start", "compare", "tune", "why", "claims"]],
+  ["help-group-scenarios", ["list", "run", "report", "ui", "merge", "diff"]],
+  ["help-group-debugging", ["replay", "shrink", "cause"]],
+  ["help-group-own", ["init", "hunt", "build", "check", "crash"]],
+  ["help-group-other", ["salvage", "bugs", "completion"]],
+];
 
-/** All other commands, which the help only names. */
-const GROUPS: readonly (readonly [MessageId, readonly string[]])[] = [
-  ["help-group-comparing", ["compare", "tune", "why", "claims"]],
-  ["help-group-debugging", ["shrink", "cause"]],
-  ["help-group-reports", ["report", "ui", "merge", "diff"]],
-  ["help-group-servers", ["build"]],
-  ["help-group-crashes", ["crash"]],
-  ["help-group-salvage", ["salvage"]],
-  ["help-group-engine", ["bugs"]],
-  ["help-group-shell", ["completion"]],
+const EXAMPLES = [
+  "start",
+  "run primary-crash --design raft --seeds 20",
+  "replay primary-crash --design wal-stream:async --seed 1",
+  "help run",
 ];
 
 /** Prints the help of a command, or the list of commands if no name is given. @throws UsageError for an unknown command */
@@ -40,17 +41,15 @@ export async function printHelp(out: Terminal, name: string | undefined, command
     return;
   }
   printWrapped(out, out.say("about-faultline"));
+  out.write(`\n${out.say("help-usage")}\n\n${out.bold(out.say("help-examples"))}\n`);
+  for (const example of EXAMPLES) out.write(`  npx faultline ${example}\n`);
+  const width = nameWidth(GROUPS.flatMap(([, names]) => names));
+  for (const [title, names] of GROUPS) {
+    out.write(`\n${out.bold(out.say(title))}\n`);
+    for (const each of names) printRow(out, each, width, summaryOf(out, { name: each }));
+  }
   out.write("\n");
-  printRows(
-    out,
-    MAIN_COMMANDS.map((each) => [each, summaryOf(out, { name: each })]),
-  );
-  out.write(`\n${out.bold(out.say("help-more-commands"))}\n`);
-  printRows(
-    out,
-    GROUPS.map(([title, names]) => [out.say(title), out.list(names)]),
-  );
-  out.write(`\n${wrap(out.say("help-how-to"), out.width, "  ").join("\n")}\n`);
+  printWrapped(out, out.say("help-how-to"));
 }
 
 export function summaryOf(out: Terminal, { name }: Pick<Command, "name">): string {

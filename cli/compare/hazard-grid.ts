@@ -2,10 +2,11 @@
 
 import { DATA_MARKS } from "../../explain/describe-data.ts";
 import { designName } from "../../messages/design-names.ts";
+import { isMessageId } from "../../messages/english.ts";
+import { figureIn } from "../../report/designs/design-rows.ts";
 import type { HazardCell, HazardFigure, HazardRow, HazardTable } from "../../report/hazard-table.ts";
 import {
   brokenText,
-  cellNote,
   cellWords,
   columnGroups,
   elsewhereText,
@@ -17,6 +18,7 @@ import {
 } from "../../report/hazard-text.ts";
 import { paintOfSeverity } from "../../terminal/print-data.ts";
 import { displayWidth, fit, type Paint, type Terminal } from "../../terminal/terminal.ts";
+import { isOwnDesign } from "../../topologies/definition/family.ts";
 
 /** Throughput is left to the picks, which name the machines that it was measured on. */
 const FIGURES = ["writes-back", "write-under-load"] as const satisfies HazardFigure[];
@@ -40,6 +42,9 @@ const LAYOUTS: readonly Layout[] = [
 
 /** Follows a cell of a variant that differs from the cell of its base. */
 export const DIFFERS_MARK = "*";
+export const NOTE_MARKS = { "also-stale": "¹", "second-failure": "²" } as const;
+/** Follows a figure that rests on an assumed time. */
+export const ASSUMED_MARK = "†";
 
 const ONLY_MARKS: Layout = ["marks", 2];
 
@@ -62,27 +67,37 @@ export interface Grid {
 }
 
 interface Column {
-  readonly head: string;
+  /** The lines above the cells. */
+  readonly head: readonly string[];
   /** One for each row. */
   readonly texts: readonly string[];
-  /** What stands below each text, or "". */
-  readonly notes?: readonly string[];
   /** The colours of a hazard's cells. A column of figures has none, and is aligned to the right. */
   readonly paints?: readonly Paint[];
   readonly width: number;
 }
 
-export function drawGrid(out: Terminal, table: HazardTable, options: GridOptions): Grid {
+/** Whether rows have numbers and columns letters. A newcomer's table, which has only the eight main rows, needs neither. */
+export function hasAddresses({ rows }: HazardTable): boolean {
+  return rows.some(({ version }) => version === undefined);
+}
+
+export function drawGrid(out: Terminal, given: HazardTable, options: GridOptions): Grid {
+  const isNumbered = hasAddresses(given);
+  const table = isNumbered ? sortByNumber(given) : given;
   const { rows } = table;
   const { hasHeadings = true } = options;
-  const labels = rows.map((row) => `${String(row.number).padStart(2)} ${labelOf(out, row, hasHeadings)}`);
+  const labels = rows.map((row) => {
+    const name = hasHeadings || row.version !== "sketched" ? nameRow(out, row, isNumbered) : undefined;
+    const number = isNumbered ? String(row.number).padStart(2) : " ";
+    return name === undefined ? designName(row.topology, out.language) : `${number} ${name}`;
+  });
   // A long path gets a line of its own, rather than pushing the figures out of the window.
   const isShort = (label: string): boolean => displayWidth(label) <= out.width / 5;
   const ours = labels.filter(
     (label, at) => rows[at]?.group !== "own" || (rows[at].base !== undefined && isShort(label)),
   );
   const fitting = rows.some(({ group }) => group !== "own") ? ours : labels.filter(isShort);
-  const labelWidth = Math.max(...[out.say("hazard-simulated"), ...fitting].map(displayWidth));
+  const labelWidth = Math.max(0, ...fitting.map(displayWidth));
   const { columns, figures, hasWords } = chooseColumns(out, table, options, out.width - labelWidth);
   // Columns are two spaces apart if the window allows, and otherwise one. The figures, on the right, get the wider gaps
   // first.
@@ -93,18 +108,18 @@ export function drawGrid(out: Terminal, table: HazardTable, options: GridOptions
 
   const indent = fit("", labelWidth) + (gaps[0] ?? "");
   const widths = columns.map(({ width }, at) => width + (gaps[at + 1]?.length ?? 0));
-  const lines = [
-    ...(hasWords ? [indent + out.bold(drawTitles(out, table, widths))] : []),
-    drawLine(out.bold(out.say("hazard-simulated")), (column) => align(column, column.head, out.bold)),
-  ];
+  const heads = Array.from({ length: Math.max(...columns.map(({ head }) => head.length)) }, (_, at) =>
+    drawLine("", (column) => align(column, column.head[at] ?? "", out.bold)),
+  );
+  const lines = [...(hasWords ? [indent + out.bold(drawTitles(out, table, widths))] : []), ...heads];
   for (const [at, row] of rows.entries()) {
-    if (hasHeadings && startsGroup(row, rows.slice(0, at))) lines.push(drawHeading(out, row));
+    const above = rows.slice(0, at).findLast(({ base }) => base === undefined);
+    const startsGroup = isNumbered ? row.group !== above?.group : row.family !== above?.family;
+    if (hasHeadings && startsGroup && row.base === undefined) lines.push(drawHeading(out, row, isNumbered));
     const label = labels[at] ?? "";
     const isWide = displayWidth(label) > labelWidth;
     if (isWide) lines.push(label);
     lines.push(drawLine(isWide ? "" : label, (column) => align(column, column.texts[at] ?? "", column.paints?.[at])));
-    const notes = drawLine("", (column) => fit(column.notes?.[at] ?? "", column.width));
-    if (notes !== "") lines.push(out.dim(notes));
     for (const broken of [brokenText(row, out.language), elsewhereText(row, out.language)]) {
       if (broken !== undefined) lines.push(indent + out.red(`${DATA_MARKS.broken} ${broken}`));
     }
@@ -131,25 +146,25 @@ function chooseColumns(
   return layOut(ONLY_MARKS);
 }
 
-function labelOf(out: Terminal, row: HazardRow, hasHeadings: boolean): string {
-  const { version, topology, group, base } = row;
-  if (base !== undefined) return topology.slice(base.length);
-  if (hasHeadings || group === "own" || version === "repaired")
-    return version === undefined ? rowName(row, out.language) : out.say(`hazard-version-${version}`);
-  return version === undefined ? topology : designName(topology, out.language);
+/** The user's designs stay first, and a variant stays below its base. */
+function sortByNumber(table: HazardTable): HazardTable {
+  const placeOf = (row: HazardRow): number => {
+    const base = table.rows.find(({ topology }) => topology === row.base) ?? row;
+    return base.group === "own" ? 0 : base.number;
+  };
+  return { ...table, rows: table.rows.toSorted((one, other) => placeOf(one) - placeOf(other)) };
 }
 
-/** A variant stays below the heading of its base, and a repaired mode below that of its sketch, whatever its group. */
-function startsGroup(row: HazardRow, earlier: readonly HazardRow[]): boolean {
-  const above = earlier.filter(({ base }) => base === undefined).at(-1);
-  if (row.base !== undefined) return false;
-  return row.version === "repaired"
-    ? above?.version !== "sketched" || above.family !== row.family
-    : row.group !== above?.group;
+/** In a numbered table, a heading already says "asynchronous" or the like, and a row may have a text that adds to it. */
+export function nameRow(out: Terminal, row: HazardRow, isNumbered: boolean): string {
+  if (row.base !== undefined) return row.topology.slice(row.base.length);
+  const label = `hazard-label-${row.topology}`;
+  const addsToHeading = isNumbered && isMessageId(`hazard-row-${row.topology}`);
+  return isMessageId(label) && !addsToHeading ? out.say(label) : rowName(row, out.language);
 }
 
-function drawHeading(out: Terminal, row: HazardRow): string {
-  const name = row.version === undefined ? groupName(row, out.language) : designName(row.topology, out.language);
+function drawHeading(out: Terminal, row: HazardRow, isNumbered: boolean): string {
+  const name = isNumbered ? groupName(row, out.language) : designName(row.topology, out.language);
   const remark = groupRemark(row, out.language);
   const whole = remark === undefined ? undefined : out.bold(name) + out.dim(out.colon + remark);
   return whole === undefined || displayWidth(whole) > out.width ? out.bold(name) : whole;
@@ -157,10 +172,16 @@ function drawHeading(out: Terminal, row: HazardRow): string {
 
 /** Draws the titles that span several columns. @param widths of the columns, each with the gap after it */
 function drawTitles(out: Terminal, table: HazardTable, widths: readonly number[]): string {
+  // A user's design may have no primary.
+  const hasOwn = table.rows.some(({ topology }) => isOwnDesign(topology));
   const figures = widths.length - table.hazards.length;
-  const price = figures === 0 ? [] : [{ title: out.say("hazard-price"), span: figures }];
+  const writes = figures === 0 ? [] : [{ title: out.say("hazard-title-writes"), span: figures }];
+  const groups = columnGroups(table, out.language).map(({ reads, span }) => ({
+    title: out.say(reads === "primary" && hasOwn ? "hazard-title-node" : `hazard-title-${reads}`),
+    span,
+  }));
   const rest = [...widths];
-  const titles = [...columnGroups(table, out.language), ...price].map(({ title, span }) => {
+  const titles = [...groups, ...writes].map(({ title, span }) => {
     const width = rest.splice(0, span).reduce((sum, each) => sum + each) - Number(rest.length > 0);
     return `${title} ${"─".repeat(Math.max(0, width - displayWidth(title) - 1))}`;
   });
@@ -172,35 +193,37 @@ function hazardColumns(out: Terminal, table: HazardTable, style: CellStyle, opti
   const isPending = ({ address }: HazardCell): boolean => pending?.has(address) === true;
   return table.hazards.map(({ id, letter }, at) => {
     const cellsIn = ({ rows }: HazardTable): HazardCell[] => rows.flatMap((row) => row.cells[at] ?? []);
-    const head = style === "marks" ? letter : `${letter} ${out.say(`hazard-column-${id}`)}`;
+    const words = style === "marks" ? [] : out.say(`hazard-head-${id}`).split("\n");
+    const head = style === "marks" || hasAddresses(table) ? [letter, ...words] : words;
     const texts = cellsIn(table).map((cell) => (isPending(cell) ? "·" : writeCell(out, cell, style)));
     const paints = cellsIn(table).map((cell) => (isPending(cell) ? out.dim : paintOfSeverity(out, cell.severity)));
-    const notes = cellsIn(table).map((cell) => (isPending(cell) ? "" : writeNote(out, cell, style)));
-    const later = cellsIn(expected).flatMap((cell) => [writeCell(out, cell, style), writeNote(out, cell, style)]);
-    const width = Math.max(...[head, ...texts, ...notes, ...later].map(displayWidth));
-    return { head, texts, notes, paints, width };
+    const later = cellsIn(expected).map((cell) => writeCell(out, cell, style));
+    return { head, texts, paints, width: Math.max(...[...head, ...texts, ...later].map(displayWidth)) };
   });
 }
 
 function writeCell(out: Terminal, cell: HazardCell, style: CellStyle): string {
   const mark = SEVERITY_MARKS[cell.severity];
-  const differs = cell.differs === true ? DIFFERS_MARK : "";
-  if (style === "marks") return mark + differs;
-  const words = cellWords(cell, out.language) + differs;
-  return style === "spaced" ? `${mark} ${words}` : mark + words;
+  const suffix = (cell.note === undefined ? "" : NOTE_MARKS[cell.note]) + (cell.differs === true ? DIFFERS_MARK : "");
+  return style === "marks" ? mark + suffix : `${mark}${style === "spaced" ? " " : ""}${nameResult(out, cell)}${suffix}`;
 }
 
-/** A note begins below the words of its cell. */
-function writeNote(out: Terminal, cell: HazardCell, style: CellStyle): string {
-  const note = cellNote(cell, out.language);
-  return note === undefined || style === "marks" ? "" : (style === "spaced" ? "  " : " ") + note;
+/** Some results have a shorter name than in the page, so that the table fits into 100 columns. */
+export function nameResult(out: Terminal, cell: Pick<HazardCell, "result">): string {
+  const short = `hazard-short-${cell.result}`;
+  return isMessageId(short) ? out.say(short) : cellWords(cell, out.language);
 }
 
-function figureColumns(out: Terminal, { rows }: HazardTable, figures: readonly GridFigure[]): Column[] {
+/** Whether a figure of a row rests on an assumed time, such as that of an operator. */
+export function isAssumed({ figures }: HazardRow, id: GridFigure): boolean {
+  return figures !== undefined && figureIn(figures, id)?.assumes !== undefined;
+}
+
+function figureColumns(out: Terminal, table: HazardTable, figures: readonly GridFigure[]): Column[] {
   return figures.map((id) => {
-    const head = out.say(`hazard-figure-${id}`);
-    const texts = rows.map((row) => rowFigure(row, id, out.language));
-    return { head, texts, width: Math.max(...[head, ...texts].map(displayWidth)) };
+    const head = [...(hasAddresses(table) ? [""] : []), ...out.say(`hazard-head-${id}`).split("\n")];
+    const texts = table.rows.map((row) => rowFigure(row, id, out.language) + (isAssumed(row, id) ? ASSUMED_MARK : ""));
+    return { head, texts, width: Math.max(...[...head, ...texts].map(displayWidth)) };
   });
 }
 

@@ -160,15 +160,12 @@ describe("a command", () => {
     expect((await faultline("--version")).out).toMatch(/^faultline \d+\.\d+\.\d+, build [0-9a-f]{7}\n$/);
   });
 
-  test("help describes seven commands, and names every other one", async () => {
-    const [, main = "", more = ""] = (await answer("help")).out.split("\n\n");
-    const described = main.split("\n").map((line) => line.trim().split(" ")[0] ?? "");
-    const named = more
-      .split("\n")
-      .slice(1)
-      .flatMap((line) => line.split(/ {2,}/).at(-1)?.split(", ") ?? []);
-    expect(described).toHaveLength(7);
-    expect([...described, ...named].sort()).toEqual([...commands.keys()].sort());
+  test("help describes every command, and its examples work", async () => {
+    const [, , examples = "", ...groups] = (await answer("help")).out.split("\n\n");
+    const described = [...groups.join("\n").matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name);
+    const [, replay = ""] = /npx faultline (replay .*)/.exec(examples) ?? [];
+    expect((await answer(replay)).err).toBe("");
+    expect(described.sort()).toEqual([...commands.keys()].sort());
   });
 
   test("bugs --list names the planted bugs, and hunts none", async () => {

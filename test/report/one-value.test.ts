@@ -147,9 +147,9 @@ function inTerminalChoice(text: string): Found[] {
 /** Reads the overview of `faultline start`, which knows a design by the number of its row. */
 function inOverview(text: string): Found[] {
   const designIn = (row = ""): string => Object.values(COMPARED_MODES).flat()[Number(row) - 1] ?? "none";
-  const rows = text.matchAll(new RegExp(String.raw`^ ?(\d+) .*[a-z] +${VALUE} +${VALUE}$`, "gm"));
+  const rows = text.matchAll(new RegExp(String.raw`^ ?(\d+) .*[a-z¹²] +${VALUE}†? +${VALUE}$`, "gm"));
   return [
-    ["all", "recommendation", designIn(/recover by itself .*?row (\d+)/.exec(text)?.[1])],
+    ["all", "recommendation", designIn(/For automatic failover +.*?row (\d+)/.exec(text)?.[1])],
     ...[...rows].flatMap(([, row, ...values]) =>
       values.map((value, column): Found => [designIn(row), HAZARD_FIGURES[column] ?? "", value]),
     ),
@@ -210,7 +210,7 @@ async function readTerminal(): Promise<Reading[]> {
     read.push(...readings("compare --measurements", system, inTerminalTables(table.out)));
   }
   const [report, start] = [reportOf([]), textTerminal()];
-  printOverview(start, report, comparedBy(report), "out");
+  printOverview(start, report, comparedBy(report), "out", "all");
   return [...read, ...readings("start", "one-rack", inOverview(start.text))];
 }
 

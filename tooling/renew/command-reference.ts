@@ -1,7 +1,7 @@
 /** Generates docs/commands.md from the declarations of the commands, with the same texts as `faultline help`. */
 import { posix } from "node:path";
 import { commands } from "../../cli/commands/all.ts";
-import { descriptionOf, MAIN_COMMANDS, summaryOf } from "../../cli/print-help.ts";
+import { descriptionOf, summaryOf } from "../../cli/print-help.ts";
 import type { Command } from "../../cli/shell/command.ts";
 import {
   allOptions,
@@ -12,6 +12,9 @@ import {
   type Option,
 } from "../../terminal/syntax.ts";
 import { textTerminal } from "../../terminal/terminal.ts";
+
+/** What most people need, in the order in which they need it. */
+const MAIN_COMMANDS = ["start", "list", "run", "replay", "init", "hunt", "check"];
 
 const MAX_EXAMPLES = 2;
 /** An option that has the same description in this many commands is described only once. */

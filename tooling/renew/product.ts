@@ -30,7 +30,9 @@ export { collectUnsupported } from "./unsupported-tables.ts";
 export function overviewOf(report: SuiteReport): string {
   const out = textTerminal("en");
   printOverview(out, report, comparedBy(report), REPORT_FOLDER);
-  return out.text.replace(/ (open|start) (?=out.report\.html)/, " xdg-open ").replace(/^\n+|\n+$/g, "");
+  return out.text
+    .replace(/(?<=  )(open|explorer|xdg-open)\b.*report\.html.*/, "xdg-open out/report.html")
+    .replace(/^\n+|\n+$/g, "");
 }
 
 /** These metrics serve the claims about built-in designs, so the page for users leaves them out. */

@@ -30,7 +30,7 @@ afterAll(() => {
   rmSync(folder, { recursive: true });
 });
 
-const MAX_LINES = 30;
+const MAX_LINES = 45;
 
 describe("faultline start", () => {
   test("finds nothing unexpected in any mode, whatever fails", () => {
@@ -40,11 +40,11 @@ describe("faultline start", () => {
 
   test("prints the table once, then the picks, and finally where the report is", () => {
     const lines = started.out.trimEnd().split("\n");
-    expect(lines[1]).toMatch(pattern`${saying("hazard-reads-replica")} .* ${saying("hazard-reads-primary")}`);
-    expect(started.out.match(/^[ \d]\d /gm)?.map(Number)).toEqual([2, 3, 4, 13, 8, 9, 11, 12]);
+    expect(started.out).toMatch(pattern`${saying("start-opening")}\s+${saying("hazard-title-replica")}`);
+    expect(started.out.match(/^  .* ms$/gm)).toHaveLength(8);
     expect(started.out).not.toMatch(saying("hazard-provisional"));
     expect(started.out).toMatch(
-      pattern`${saying("pick-if-automatic")} +${saying("pick-row", { design: "Raft", number: 9 })}`,
+      pattern`${saying("pick-if-automatic")} +${saying("headline-mode", { design: "Raft" })}`,
     );
     // Each command is on a line of its own, so that users can copy it.
     for (const line of lines.filter((each) => !each.includes("npx ") && !each.includes(folder))) {
@@ -54,7 +54,7 @@ describe("faultline start", () => {
   });
 
   const windows = languages.flatMap((language) => [80, 100].map((width) => ({ language, width })));
-  test.each(windows)("fits 30 lines of $width columns, in $language", ({ language, width }) => {
+  test.each(windows)("fits 45 lines of $width columns, in $language", ({ language, width }) => {
     const out = textTerminal(language, false, width);
     const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
     // With all its seeds, no expectation is undecided.
@@ -71,11 +71,13 @@ describe("faultline start", () => {
     expect(names).toEqual(expect.arrayContaining(["preact", "fflate", "seedrandom", "valibot"]));
   });
 
-  test("offers a command that opens the worst run of a cell", async () => {
-    const [, words = ""] = /npx faultline (replay D4 .*)\n/.exec(started.out) ?? [];
-    const { out, err } = await answer(words);
-    expect(err).toBe("");
-    expect(out).toMatch(/primary-crash.*wal-stream:async.*seed 1/);
+  test("offers a command that opens the same run as the address of its cell", async () => {
+    const [, offered = ""] = /npx faultline (replay .*)\n/.exec(started.out) ?? [];
+    for (const words of [offered, `replay D4 --report ${json}`]) {
+      const { out, err } = await answer(words);
+      expect(err).toBe("");
+      expect(out).toMatch(/primary-crash.*wal-stream:async.*seed 1/);
+    }
   });
 
   test("with --json, prints only the report, also if it is interrupted", async () => {
@@ -93,7 +95,7 @@ describe("faultline start", () => {
   });
 
   test("says how little a single seed proves", () => {
-    expect(started.out).toContain(`✔ ${say("en", "hazard-legend-none-once")}`);
+    expect(started.out).toMatch(saying("hazard-legend-none-once"));
   });
 
   test("writes a report that lists every run with its fingerprint", () => {

@@ -38,7 +38,7 @@ function open(size = {}, language = languages[0]) {
     stream,
     writes,
     marksOfRow9: () =>
-      / 9 .*/
+      /  ReadIndex .*/
         .exec(writes.at(-1)!)![0]
         .match(/[·✔=~!✘]/g)
         ?.join(""),

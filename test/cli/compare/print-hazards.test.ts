@@ -18,27 +18,37 @@ function printed(language: Language, colours = false, width = 100): string {
 
 const WINDOWS = languages.flatMap((language) => [50, 80, 100, 160].map((width) => ({ language, width })));
 
-test.each(WINDOWS)(
-  "in $language and $width columns, every mark stands below the letter of its column",
-  ({ language, width }) => {
-    const lines = printed(language, false, width).split("\n");
-    const placesIn = (line: string, pattern: RegExp): number[] =>
-      [...line.matchAll(pattern)].map(({ index }) => displayWidth(line.slice(0, index)));
-    const letters = placesIn(lines.find((line) => / A .* E\b/.test(line)) ?? "", /\b[A-F]\b/g);
-    const rows = lines.filter((line) => /^[ \d]\d /.test(line));
-    expect(rows.map((line) => placesIn(line, /[✔=~!✘]/g))).toEqual(table.rows.map(() => letters));
-    expect(letters).toHaveLength(table.hazards.length);
-    expect(Math.max(...lines.map(displayWidth))).toBeLessThanOrEqual(width);
-  },
-);
+test.each(WINDOWS)("in $language and $width columns, the marks of a column are aligned", ({ language, width }) => {
+  const [grid = "", legend = ""] = printed(language, false, width).split("\n\n");
+  const placesIn = (line: string): number[] =>
+    [...line.matchAll(/[✔=~!✘]/g)].map(({ index }) => displayWidth(line.slice(0, index)));
+  const rows = grid.split("\n").flatMap((line) => (placesIn(line).length > 0 ? [placesIn(line)] : []));
+  expect(rows).toEqual(table.rows.map(() => rows[0]));
+  expect(rows[0]).toHaveLength(table.hazards.length);
+  expect(Math.max(...`${grid}\n${legend}`.split("\n").map(displayWidth))).toBeLessThanOrEqual(width);
+});
+
+test.each(WINDOWS)("in $language and $width columns, the legend has every symbol", ({ language, width }) => {
+  const [grid, legend] = printed(language, false, width)
+    .split("\n\n")
+    .map((part) => new Set(part.match(/[✔=~!✘¹²†]/g)));
+  expect(grid?.size).toBeGreaterThanOrEqual(7);
+  expect(legend).toEqual(grid);
+});
 
 test.each(languages)("in %s, a window of 80 columns has words, and a wider one the figures too", (language) => {
-  const parts = [say(language, "hazard-cell-failed-reads"), "0.24 ms", say(language, "hazard-meaning-writes-back")];
-  const found = [80, 100].map((width) => parts.map((part) => printed(language, false, width).includes(part)));
+  const parts = [say(language, "hazard-means-failed-reads"), "0.24 ms", say(language, "hazard-explain-assumed")];
+  const found = [80, 120].map((width) => parts.map((part) => printed(language, false, width).includes(part)));
   expect(found).toEqual([
     [true, false, false],
     [true, true, true],
   ]);
+});
+
+test("only the times of an operator or a repair are marked as assumed", () => {
+  const outages = [...printed("en").matchAll(/ [\d.]+ (s|min|h)(†?)(?= +[\d.]+ ms)/g)];
+  expect(outages.map(([, , mark]) => mark === "†")).toEqual(outages.map(([, unit]) => unit !== "s"));
+  expect(outages).toHaveLength(8);
 });
 
 test("a table of marks explains each mark and each letter", () => {
@@ -61,11 +71,6 @@ test("only what is safe is green, and colours change no text", () => {
     .split("\u001b[32m")
     .slice(1)
     .map((rest) => rest.split("\u001b")[0]);
-  expect(new Set(green)).toEqual(
-    new Set([
-      `✔ ${say("en", "hazard-cell-safe")}`,
-      `✔ ${say("en", "hazard-legend-none", { runs: 5, shortest: "0.1", longest: "30" })}`,
-    ]),
-  );
+  expect(new Set(green.map((text) => text?.split(":")[0]))).toEqual(new Set([`✔ ${say("en", "hazard-cell-safe")}`]));
   expect(withoutColours(coloured)).toBe(printed("en"));
 });

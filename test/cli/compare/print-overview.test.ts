@@ -9,7 +9,7 @@ import { textTerminal } from "../../../terminal/terminal.ts";
 import { holding, reportOf, shared, single, violating } from "../../report/support/suite-reports.ts";
 import { pattern, saying } from "../../support/saying.ts";
 
-const RAFT = saying("pick-row", { design: "Raft", number: 9 });
+const RAFT = saying("headline-mode", { design: "Raft", mode: say("en", "hazard-label-raft:read-index") });
 const AUTOMATIC = pattern`${saying("pick-if-automatic")} +${RAFT}`;
 
 /** Returns the overview of a report with one run of Raft. */
@@ -35,21 +35,19 @@ test("a design that broke a promise in the report is not the default, and has a 
   expect(text).toMatch(pattern`${AUTOMATIC}\n${saying("decide-warning", { design: "raft:read-index" })}`);
 });
 
-test("the overview has eight rows and names the option for the others", () => {
+test("the first table has no addresses, and the table of all rows has them in order", () => {
   const [main = "", all = ""] = (["main", "all"] as const).map((shown) => overviewAfter(holding(1), shown));
-  expect([main, all].map((text) => text.match(/^[ \d]\d /gm)?.length)).toEqual([8, 16]);
+  const numbers = [main, all].map((text) => text.match(/^[ \d]\d /gm)?.map(Number));
+  expect(numbers).toEqual([undefined, Array.from({ length: 16 }, (_, at) => at + 1)]);
+  expect([main, all].map((text) => text.includes("replay D4"))).toEqual([false, true]);
   expect([main, all].map((text) => text.includes("start --all"))).toEqual([true, false]);
 });
 
-test.each([80, 100])(
-  "with the results of all seeds, the overview and its title fit 30 lines of %i columns",
-  (width) => {
-    const out = textTerminal("en", false, width);
-    printOverview(out, reportOf([[single, [holding(1)]]]), comparedBy({}), "out");
-    // This report takes its cells from the shipped results, and the line that says so stands for the title.
-    expect(out.text.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
-  },
-);
+test("advice for a design that the table does not show comes last, and says so", () => {
+  const text = overviewAfter(holding(1));
+  expect(text).toMatch(pattern`${saying("pick-if-scale")}[^]*${saying("pick-if-backup")}.*${saying("pick-not-shown")}`);
+  expect(overviewAfter(holding(1), "all")).not.toMatch(saying("pick-not-shown"));
+});
 
 test("the command for all rows names the folder, so that it finds the report", () => {
   const out = textTerminal("en", false);
