@@ -1,4 +1,7 @@
-/** An adapter follows redirects, so the node that a client has asked need not be the one whose server answered. */
+/**
+ * Finds the server that really answered a client, and quotes its reply. An adapter follows redirects, so a client may ask node-1 and get
+ * the answer of node-2.
+ */
 import type { Clue, CausalChain } from "./clues.ts";
 import type { FactOf, Reply } from "./fact.ts";
 import { is, recordsIn, type RecordOf, type StoryRecord } from "../facts/events.ts";

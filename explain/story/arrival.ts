@@ -1,4 +1,4 @@
-/** Reads what a message contained, how it arrived, and what its receiver had before. */
+/** Describes the arrival of a message: its content, whether it was late or a duplicate, and the receiver's state before it. */
 import { MILLISECOND } from "../../host/time.ts";
 import type { ContentValue } from "../contents/contents.ts";
 import { fieldsOf } from "../../host/message-name.ts";

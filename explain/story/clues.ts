@@ -1,3 +1,4 @@
+/** Defines clues, the trace records that may become steps of a story, and the causal chain that collects the clues of a finding. */
 import { NOTHING } from "../../runs/describe-stored.ts";
 import { traceOfAnswer, traceOfCall } from "../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";

@@ -1,4 +1,4 @@
-/** Turns the clues of a causal chain into the steps and the "Why" of a story. */
+/** Builds the body of a story from a causal chain: keeps the most important clues as steps, orders them, and adds the cause ("Why"). */
 import { recordsIn } from "../facts/events.ts";
 import { isTakeover } from "../facts/leaders.ts";
 import { isDown } from "../facts/outages.ts";

@@ -1,3 +1,4 @@
+/** Lists the settings that were drawn at random for a run, each with its default and whether the finding needs the drawn value. */
 import { valuesOfDrawn } from "../../runs/plans/drawn-settings.ts";
 import type { Plan } from "../../runs/plans/plan.ts";
 import type { Topology } from "../../topologies/definition/topology.ts";

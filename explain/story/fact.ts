@@ -1,6 +1,6 @@
 /**
- * The facts of which a story consists. A causal chain reads them from the records of a run, and only `words/` turns them into
- * sentences. So order, lanes and pictures depend on a fact's kind and fields, and never on its wording.
+ * Defines facts, the typed statements of which a story consists, such as "node-2 received this message late". Only `words/` turns facts
+ * into sentences, so the order of steps and the pictures depend on a fact's kind and fields, and never on its wording.
  */
 import type { Message } from "../../host/text/message.ts";
 import type { Harm } from "../../runs/judge/data-outcome.ts";

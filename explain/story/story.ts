@@ -1,3 +1,4 @@
+/** Defines `Story`, the plain data that explains one run: a few steps in order of time, the cause ("Why"), and a remedy if one is known. */
 import type { Message } from "../../host/text/message.ts";
 import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import type { Plan } from "../../runs/plans/plan.ts";

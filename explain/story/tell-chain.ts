@@ -1,4 +1,4 @@
-/** Completes the causal chain of a finding with the faults, roles, files, logs and statements that belong to it. */
+/** Turns the causal chain of a finding into a story, adding the related faults, leader changes, file calls, logs and SQL statements. */
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";
 import type { JudgedHarm } from "../../runs/judge/data-outcome.ts";
 import { propertiesOf } from "../../runs/judge/finding-table.ts";

@@ -1,4 +1,7 @@
-/** Tells what a metric was in one run, and shows the outage or the wait behind it. */
+/**
+ * Tells the story behind a metric of one run. Example: for "write-outage", the story shows the fault, a write that the fault stopped, the
+ * node that took over, and the successful write that ended the outage.
+ */
 
 import { longestOutageOf } from "../../checkers/availability.ts";
 import type { RecordedOperation } from "../../runs/clients/operation-log.ts";

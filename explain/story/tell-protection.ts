@@ -1,4 +1,4 @@
-/** Tells how a design has protected its data from a hazard, and names a failed read after the hazard behind it. */
+/** Tells how a design protected its data in a safe run. Also recognises a failed read that an outdated, cached manifest has caused. */
 import { isFromCache } from "../facts/events.ts";
 import { lineagesOf } from "../facts/lineage.ts";
 import { compose } from "./compose.ts";

@@ -12,7 +12,7 @@ import type { MessageFacts } from "../facts/exchanges.ts";
 import type { FieldChange } from "../facts/field-history.ts";
 import type { TracedFacts } from "../facts/run-facts.ts";
 
-/** What a story is told from. */
+/** The input of every story: a run's trace, operations, machines and faults, and functions that run its plan again with a change. */
 export interface ToldRun extends TracedFacts, MessageFacts {
   /** The place that threw the error of a crash, as FILE:LINE:COLUMN. */
   readonly thrownAt?: string | undefined;

@@ -11,7 +11,10 @@ import { listStaleAfterFaults } from "../facts/stale-reads.ts";
 import { Distribution } from "../../runs/metrics/distribution.ts";
 import type { RunMetrics } from "../../runs/metrics/measure-run.ts";
 
-/** Relates the findings of a run to its harms. The evidence of a harm has the form of a finding, also if it is allowed. */
+/**
+ * Finds what a story is to be about, from a name such as "stale-reads" after `--finding`: a finding, a harm, a hazard or a metric. The
+ * evidence of a harm has the type `Finding` even if the design allows that harm, so the same code can explain both.
+ */
 
 type Judged = Pick<RunReport, "findings" | "data">;
 

@@ -9,7 +9,7 @@ import type { Stage } from "./stage.ts";
 /** Checking a disk state takes time in proportion to its size, so fewer states are tried for files above this size. */
 const BYTES_A_STATE = 65_536;
 
-/** The run of the workload without faults, with which every case is compared. */
+/** The baseline run: the workload's fault-free run, with whose saved values every crash and every run with a fault is compared. */
 export class Baseline {
   readonly stage: Stage;
   readonly settings: CrashTestSettings;

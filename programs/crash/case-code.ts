@@ -1,3 +1,7 @@
+/**
+ * Encodes one case of a crash test as the text for the option `only`. Example: "7:kill" kills the process after its seventh call that
+ * changes or syncs the disk, and "3:io-error" makes the third such call fail with EIO.
+ */
 import { outcomeText, parseOutcome } from "../../runs/crash/states/describe-outcome.ts";
 
 const FAULTS = ["io-error", "full-disk", "short-write", "partial-write"] as const;

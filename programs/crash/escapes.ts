@@ -16,8 +16,8 @@ const PROGRAM = msg`it started another program, whose files are not simulated`;
 const MESSAGE = msg`it sent the test's folder to another thread or program, whose files are not simulated`;
 
 /**
- * Records when a library starts threads or programs, and whether it tells them about the test's folder. Their calls go
- * to the real file system, where that folder is missing.
+ * Records when a library starts a thread or a child process, and whether it passes on the path of the test's folder. Such code escapes the
+ * simulation: a worker thread that writes a snapshot uses the real file system, where the test's folder does not exist.
  */
 export function watchEscapes(): void {
   const RealWorker = (Worker as { [ORIGINAL]?: typeof Worker })[ORIGINAL] ?? Worker;

@@ -35,7 +35,10 @@ interface Tried {
   readonly opening: Opening;
 }
 
-/** Crashes a recorded workload after each of its calls, and judges what the library finds. */
+/**
+ * Kills the process and cuts the power after each call of the recorded workload, and judges what the library finds when it reopens.
+ * Example: a kill between the truncation of data.json and the next write leaves an empty file, so the last acknowledged save is lost.
+ */
 export class Explorer {
   private readonly baseline: Baseline;
   private readonly random = new NamedStream("crash-test/states");

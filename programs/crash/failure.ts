@@ -3,7 +3,7 @@ import type { CrashCase } from "./case-code.ts";
 import type { LibraryProblem } from "./judge.ts";
 import type { CrashPoint, ProgramRecording } from "./recording.ts";
 
-/** A case in which a library did not keep its promise. */
+/** A crash or a disk fault after which the library lost data, found damaged data or hung, with all that the error message needs. */
 export interface Failure {
   readonly where: CrashCase;
   readonly problem: LibraryProblem;

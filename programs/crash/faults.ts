@@ -24,8 +24,8 @@ const CONTROL_RUNS = 3;
 type Finding = Pick<Failure, "problem" | "point"> & Partial<Failure>;
 
 /**
- * Repeats the workload, the opening of what it has left, and a second run of the workload, with a fault at one of their
- * calls. A save may fail then, but must say so, and what had been saved before must still be there.
+ * Injects a disk fault, such as EIO or a full disk, into one call at a time: of the workload, of reopening its files, and of a second run
+ * of the workload. The affected save may fail, but the library must report that failure, and must keep all earlier saves.
  */
 export class FaultExplorer {
   private readonly baseline: Baseline;

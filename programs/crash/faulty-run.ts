@@ -19,7 +19,10 @@ const CONTROL_RUNS = 3;
 
 type Finding = Omit<Failure, "where" | "recording">;
 
-/** Judges a run of the workload in which a fault has hit. */
+/**
+ * Judges one run of the workload in which a disk fault was injected, by checking what a restart or a power loss would then leave.
+ * Example: an fsync fails with EIO, the library acknowledges the save anyway, and a power loss shows that the save is gone.
+ */
 export class FaultyRun {
   private readonly baseline: Baseline;
   private readonly injected: ProgramRecording;
@@ -95,7 +98,9 @@ export class FaultyRun {
     const { baseline } = this;
     if (baseline.settings.promise === "durable") return acknowledged;
     const writtenAt = (save: number): Promise<number> => baseline.written(baseline.recording.saves[save - 1]?.point);
-    // If the run without faults had written this save by the time it was acknowledged, this run must have too.
+    // `acknowledged` is the number of this run's last acknowledged save, and `number` is the number of the same save in the baseline run.
+    // `writtenAt(n)` is the latest save that the baseline run's files held, synced or not, when save n was acknowledged. If the baseline
+    // run wrote the save before acknowledging it, this run must have written it too, so only a power loss may lose it.
     const number = this.numbers[acknowledged] as number;
     if (!powerLost && (await writtenAt(number)) >= number) return acknowledged;
     return Math.min(await writtenAt(this.earlier), this.earlier);

@@ -1,3 +1,4 @@
+/** Reads the files of the test's folder from a simulated disk, to show them in messages and to recognise disks with equal content. */
 import { createHash } from "node:crypto";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
 import type { DirectoryInode, FileInode } from "../../sim/fs/inode.ts";

@@ -1,3 +1,4 @@
+/** Decides which faults can be injected into each file call, such as a short write, chooses the calls to try, and injects the fault. */
 import { PAGE_BYTES } from "../../sim/fs/page.ts";
 import { NamedStream } from "../../sim/random.ts";
 import type { FaultName } from "./case-code.ts";

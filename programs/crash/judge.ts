@@ -15,8 +15,8 @@ export interface LibraryProblem {
 }
 
 /**
- * Compares what a library found after a crash with the values that one run has saved. Saves are numbered from 1, and 0
- * stands for the untouched folder.
+ * Decides whether the value that a library found after a crash is allowed. Saves are numbered from 1, and 0 is the untouched folder.
+ * Example: with the promise "durable", if save 2 is acknowledged and save 3 is under way, the values of 2 and 3 pass, and that of 1 fails.
  */
 export class Judge {
   /** What `check` found on the untouched folder, followed by all saved values. */

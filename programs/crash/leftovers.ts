@@ -1,3 +1,4 @@
+/** Tracks the timers that a library leaves behind after a crash test, so that they cannot write to the disk of the next test. */
 import { createHook } from "node:async_hooks";
 import type { Timer } from "./background.ts";
 import { callingProcess, nextEventLoopRound, releaseContexts } from "./node-fs/scope.ts";

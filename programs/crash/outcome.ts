@@ -1,3 +1,4 @@
+/** Copies, compares and describes what the user's `check` found: the value that it returned, or the error that it threw. */
 import { inspect, isDeepStrictEqual } from "node:util";
 import { msg, type Translatable } from "../../host/text/translatable.ts";
 import { codeOf } from "./disk/system-error.ts";

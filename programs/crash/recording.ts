@@ -78,7 +78,7 @@ const MIN_POINTS_A_SERIES = 6;
 /** Stacks are captured for this many calls before and after a fault, because a failure message may show them. */
 const TRACED_AROUND_FAULT = 64;
 
-/** Records the calls of a program, and keeps copies of the disk. */
+/** Records a program's file calls and acknowledged saves, and copies the disk at each point at which a crash will be tried. */
 export class DiskCallRecorder implements CallObserver {
   readonly calls: RecordedCall[] = [];
   private readonly points: CrashPoint[] = [];

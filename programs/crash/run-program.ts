@@ -35,7 +35,7 @@ type Listener = (error: unknown) => void;
 const EVENTS = ["unhandledRejection", "uncaughtException"] as const;
 
 /**
- * Runs a program until it ends, as a process of its own would: an error that nobody handles ends it too.
+ * Runs the user's `setup`, `workload` or `check` as if it were a process: until it returns, an unhandled error ends it, or it times out.
  *
  * @param extra the milliseconds that the program may take beyond the default limit
  */

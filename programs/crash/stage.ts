@@ -25,7 +25,7 @@ export function emptyDisk(world: DiskContext, fileSystem: CrashTestSettings["fil
   return withFolders(disk, [FOLDER, TEMPORARY]);
 }
 
-/** Runs the programs of a test, each as a process of its own on a disk of its own. */
+/** Runs the user's `setup`, `workload` and `check`, each as a simulated process with its own copy of the simulated disk. */
 export class Stage {
   readonly world: DiskContext;
   /** What any of the programs did beyond the simulation. */

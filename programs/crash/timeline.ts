@@ -1,3 +1,4 @@
+/** Builds the table that shows how a crash test failed: a row for each call, with each file's size and whether the file is durable. */
 import { afterPowerLoss } from "./disk/power-loss.ts";
 import { eventsOf, type FailureEvent } from "./explain/failure-events.ts";
 import type { Failure } from "./failure.ts";

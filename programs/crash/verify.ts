@@ -25,7 +25,12 @@ const PLAIN_DATA: Line = [
   msg`Pass what was saved to saved(), and return what was read from check, both as plain data.`,
 ];
 
-/** Checks that the test is able to detect a loss. @throws CrashTestError if it is not */
+/**
+ * Checks that the crash test is able to detect a loss, because a pass would otherwise mean nothing.
+ * Example: a library that answers from a cache in memory returns the saved value even from an empty disk.
+ *
+ * @throws CrashTestError if the test could not detect a loss
+ */
 export async function verify(baseline: Baseline): Promise<void> {
   await verifyWorkload(baseline);
   verifyContained(baseline.stage);

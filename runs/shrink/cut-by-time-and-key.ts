@@ -1,4 +1,7 @@
-/** Cuts a plan whose steps follow a clock. A run of a cluster costs what its time and its keys cost, whatever its number of steps. */
+/**
+ * Shrinks a plan whose steps have fixed times by removing spans of time and whole keys. The cost of a cluster's run depends on its length
+ * and its number of keys, not on its number of steps. Example: removing seconds 10 to 20 moves a crash at 25 s to 15 s.
+ */
 import type { Duration } from "../../host/time.ts";
 import { keysOf } from "../../topologies/operations/operation.ts";
 import type { PlannedFault } from "../faults/fault.ts";

@@ -3,8 +3,8 @@ import type { ClientPlan, ClientStep, Plan } from "../plans/plan.ts";
 import type { RunReport } from "../run.ts";
 
 /**
- * Leaves out the operations and faults that began after a true time in the plan's run, or never. What happened before stays as it
- * was, so a race survives this cut, although it seldom survives any other.
+ * Removes from a plan the operations and faults that began after a given time of its run, or that never began. The run stays the same up to
+ * that time, so a race condition survives this cut, whereas most other cuts shift the timing and lose the race.
  */
 export function cutPlanAfter(plan: Plan, { operations, faults }: RunReport, time: number): Plan {
   const later = new Set(

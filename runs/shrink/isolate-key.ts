@@ -8,8 +8,8 @@ export function hasRounds({ clients, faults }: Plan): boolean {
 }
 
 /**
- * Keeps only the time in which the clients use one key, and moves it to the start. Each round of a plan has a key and a
- * fault of its own, so this one step does nearly all the shrinking.
+ * Shrinks a plan that consists of rounds, each with its own key and its own fault, to the round of one key, and moves that round to the
+ * start. Example: if the third of ten rounds fails, only its requests and its fault remain, which does nearly all the shrinking.
  *
  * @returns undefined if no fault would be left out
  */

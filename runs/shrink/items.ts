@@ -1,3 +1,4 @@
+/** Treats a plan as a list of faults and client steps that shrinking can remove, while the remaining steps keep their timing. */
 import type { Duration } from "../../host/time.ts";
 import type { PlannedFault } from "../faults/fault.ts";
 import { expectedOperations } from "../load/load.ts";

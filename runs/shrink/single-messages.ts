@@ -1,6 +1,6 @@
 /**
- * A fault with rates hits many messages, of which a failure needs few. Once each of those messages has a fault of
- * its own, shrinking can leave them out one by one, and a story can name those that remain.
+ * Replaces a fault that hits messages at a rate, such as "drop 10%", with one fault for each message that it hit in a run. A failure needs
+ * few of these faults, so shrinking can then remove them one by one, and a story can name the messages that remain.
  */
 
 import type { PlannedFault } from "../faults/fault.ts";

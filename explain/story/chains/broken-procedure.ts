@@ -1,6 +1,6 @@
 /**
- * Finds the procedure that a needed fault has interrupted, such as a snapshot. A procedure is known only by its messages:
- * a burst of those kinds that a fault-free cluster does not send.
+ * Finds the procedure, such as the transfer of a snapshot, that was interrupted by a fault without which the finding disappears. A
+ * procedure is recognised only by its messages: a burst of message types that a fault-free cluster does not send.
  */
 import { isOfKind, messageKind } from "../../../host/message-name.ts";
 import { MILLISECOND, type Duration } from "../../../host/time.ts";

@@ -1,4 +1,4 @@
-/** The facts about the values and states of nodes. */
+/** Declares the facts that a story can state about the values and states of nodes, such as "two replicas differ in key x". */
 import type { TraceValue } from "../../../host/trace.ts";
 import type { Holding, Replica } from "../../facts/lineage.ts";
 import type { Content, EventFact, Fact, FactOf, Reply } from "../fact.ts";

@@ -23,7 +23,7 @@ interface Side extends Replica {
   readonly index: number;
 }
 
-/** Finds a key in which two replicas differ, and follows the change that only one of them has. */
+/** Explains why two replicas differ: finds a key with different values, and follows the change that only one replica has. */
 export async function followContents(run: ToldRun, finding: Finding): Promise<CausalChain | undefined> {
   const { time, kind } = finding;
   const compared = comparedIn(run, finding);

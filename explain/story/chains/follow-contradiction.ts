@@ -14,8 +14,8 @@ import { eventClues, setbackClues } from "../steps/state-events.ts";
 const MAX_TAKEOVERS = 3;
 
 /**
- * Follows a broken ready-made invariant: the two observations that contradict each other, and what led to each.
- * Returns undefined for any other finding, and if the trace lacks one of the observations.
+ * Explains a broken built-in invariant by the two observations that contradict each other, and the events that led to each.
+ * Example: node-1 and node-2 both lead epoch 3. Returns undefined for any other finding, and if the trace lacks an observation.
  */
 export function followContradiction(run: ToldRun, finding: Finding): CausalChain | undefined {
   const { id, params } = finding.message;

@@ -1,4 +1,7 @@
-/** Follows a failed or outdated read on a shared disk to the file that it needed, and to the node that changed the file. */
+/**
+ * Explains a failed or stale read on a shared disk by the file that the read needed, and the node that changed this file.
+ * Example: the primary deletes a table after a compaction, while a replica's version of the manifest still lists that table.
+ */
 import { logName } from "../../../engine/base/file-names.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";

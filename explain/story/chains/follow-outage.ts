@@ -1,4 +1,4 @@
-/** Follows the findings about the loss of one machine, and those that only the calls of a workload show. */
+/** Builds the causal chains for the loss of one machine (a missing failover, a wiped disk), and for calls that contradict each other. */
 import { clueAt, endOf, reportedBy, toChange, Weight, type Clue, type CausalChain } from "../clues.ts";
 import type { Finding } from "../../../runs/scenario.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";

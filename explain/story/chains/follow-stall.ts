@@ -56,8 +56,8 @@ export function isStall({ kind, operation }: Finding): boolean {
 }
 
 /**
- * Explains why a cluster made no progress: who refused the clients and with which code, what the nodes kept trying, and the
- * last events before that began.
+ * Explains why a cluster made no progress: which node refused the clients and with which code, what the nodes kept retrying, and the last
+ * events before the stall. Example: the disk of node-1 fills up, and node-1 then refuses every write.
  */
 export async function followStall(run: ToldRun, finding: Finding): Promise<CausalChain> {
   const { nodes } = run.machines;

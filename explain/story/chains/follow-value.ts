@@ -31,8 +31,8 @@ interface Lack extends Sight {
 }
 
 /**
- * Follows the values that the operations of a finding have read back to where they went wrong. It does not depend on what
- * the checker has called the anomaly: a wrong value lacks a change, has one twice, or has one that was refused.
+ * Traces a wrong value that a read returned back to where it went wrong. Whatever the checker calls the anomaly, the value lacks a change,
+ * has a change twice, or has a refused change. Example: a counter reads 3 after only two increments by 1.
  */
 export async function followValue(run: ToldRun, finding: Finding): Promise<CausalChain> {
   const proof = [finding.operation ?? [], ...(finding.related ?? [])].flat().flatMap((at) => run.operations[at] ?? []);

@@ -1,4 +1,7 @@
-/** Recognizes an outdated read of a register by the history alone, for a design whose stores the trace does not show. */
+/**
+ * Recognises a stale read of a register from the clients' history alone, for designs whose trace does not show what nodes store.
+ * Example: x = 1 and then x = 2 are acknowledged, and a read that begins afterwards returns 1.
+ */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { effectsOf, isAt, observationsOf, writtenBy } from "../../facts/observations.ts";

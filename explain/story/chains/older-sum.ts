@@ -1,4 +1,7 @@
-/** Explains a lost increment in a design whose nodes send each other the sum of a counter, and not the amounts. */
+/**
+ * Explains a lost increment in a design whose nodes send each other a counter's new sum instead of the amount to add.
+ * Example: node-1 adds 1 to 5 and sends 6; node-2 then also adds 1 to 5 and sends 6, although the sum should be 7.
+ */
 import { fieldsOf } from "../../../host/message-name.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";

@@ -1,4 +1,4 @@
-/** Finds entries that a node of a model has appended to its log without a sync, and that a power loss has then cut off. */
+/** Finds log entries that a node of a simulated design appended without an fsync, and that a power loss then removed. */
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { clueAt, Weight, type Clue } from "../clues.ts";
 import type { FactOf } from "../fact.ts";

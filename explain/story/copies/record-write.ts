@@ -1,4 +1,4 @@
-/** Makes the record of copies from which both failing and safe runs are told, and decides whether it is complete. */
+/** Records which nodes had a copy of one write at each moment, and checks that no copy is unknown, so that a story may count them. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { hasCopy, copyAt, type CopyRecord, type CopyChange } from "../../facts/copy-record.ts";
 import { findCopies } from "../../facts/find-copies.ts";

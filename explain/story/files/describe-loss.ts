@@ -1,6 +1,7 @@
 /**
- * Tells a loss that an experiment has proved to matter: the call that was undone, the first thing that relied on that
- * call, and what became of its sync.
+ * Describes a loss of unsynced data that a rerun has proved to cause a finding: the file call that was undone, the first action that relied
+ * on this call, and what happened to its fsync.
+ * Example: a node writes data.tmp, renames it without an fsync, and a power loss leaves the renamed file empty.
  */
 import type { Loss } from "../../experiments/losses.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";

@@ -1,4 +1,8 @@
-/** Finds out by experiments whether a finding comes from data that a user's code had not made durable in its own files. */
+/**
+ * Finds out whether a finding comes from data that a user's code had not synced to its own files, by rerunning with that data kept.
+ * Example: node-1 acknowledges x = 1, loses power before its fsync, and a later read finds nothing. If the read finds x = 1 in a rerun
+ * whose disk keeps that write, the missing fsync is the cause.
+ */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { Finding } from "../../../runs/scenario.ts";

@@ -1,4 +1,4 @@
-/** The facts about the files that a user's code writes itself. Paths are those by which the program knows its files. */
+/** Declares the facts about files that a user's code writes itself, such as a missing fsync. Paths are as the program sees them. */
 import type { EventFact } from "../fact.ts";
 
 /** A call that has destroyed what a file held. */

@@ -1,6 +1,6 @@
 /**
- * Tells what a run has recorded about the files of a finding for which no loss of unsynced data is to blame. Crashes and
- * failed calls need no clue here, because every story has them.
+ * Finds how a node damaged its own files, for a finding that no loss of unsynced data explains. Example: a node truncates its file to
+ * rewrite it, and is killed before the write. Crashes and failed calls need no clue here, because every story lists them.
  */
 import { TextSearch } from "../../../runs/copies/text-search.ts";
 import type { FileEdit } from "../../contents/file-journal.ts";

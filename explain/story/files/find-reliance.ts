@@ -1,4 +1,7 @@
-/** Finds the first thing that a node did although a call was not durable yet, and that it may only do afterwards. */
+/**
+ * Finds the first action by which a node relied on a file call that was not durable yet.
+ * Example: the node acknowledges a write, or deletes its old log, before the fsync of the new data.
+ */
 import type { Loss } from "../../experiments/losses.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import {

@@ -1,3 +1,4 @@
+/** Makes the steps of a story that say what files lost in a power loss, such as the unsynced end of a log. */
 import type { InjectionReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { FILE_LOSSES } from "../../../sim/fs/disk-events.ts";

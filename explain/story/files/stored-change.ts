@@ -1,3 +1,4 @@
+/** Finds the file writes in which nodes stored a client's change that later went missing, and makes story steps of those writes. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { extentOf, isFileCall } from "../../facts/file-calls.ts";

@@ -1,4 +1,4 @@
-/** Finds the store that has decided an answer, which need not be the node that a client has asked. */
+/** Finds the node that decided the answer to an operation. Example: a follower forwards a read, so the leader decides the answer. */
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf, type Exchange } from "../../facts/exchanges.ts";

@@ -1,6 +1,6 @@
 /**
- * Answers who held a change from the versions that a model's trace shows. This is for what has no samples: counters,
- * sets, lists, moved keys, shared disks, and replicas that differ.
+ * Explains a missing change from the versions of its key that each node applied, as the trace of a simulated design shows them. This serves
+ * where samples of logs and databases cannot: for counters, sets, lists, moved keys, shared disks, and replicas that differ.
  */
 import { isUnreadable } from "../../../runs/describe-stored.ts";
 import { LOG_DIRECTORY } from "../../../topologies/blocks/log.ts";

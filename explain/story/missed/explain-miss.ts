@@ -1,4 +1,7 @@
-/** Chooses the one cause of a missed change, and states it between the promise and the takeover or answer that broke it. */
+/**
+ * Builds the "Why" of a missing change: which nodes had it when it was promised, one cause, and the takeover or answer that lacked it.
+ * Example: only node-1 had x = 1 when it acknowledged the write; node-1 lost its copy; node-2 took over without the write.
+ */
 import { arrivalBehind, chainBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";

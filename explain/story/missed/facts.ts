@@ -1,4 +1,4 @@
-/** The facts about the copies of a change, and why an answer lacks it. Models and real servers share them. */
+/** Declares the facts about the copies of a change and why an answer lacks the change, for simulated designs and real servers alike. */
 import type { CopyChange } from "../../facts/copy-record.ts";
 import type { Change, Content, EventFact, Received } from "../fact.ts";
 import type { Bearing } from "../steps/stopped-messages.ts";

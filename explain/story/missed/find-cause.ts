@@ -1,4 +1,7 @@
-/** Decides from the holdings alone which node has lost or missed a change, and at which moment that decided the result. */
+/**
+ * Decides which node lost or missed a change, and at which moment, using only what each node held when.
+ * Example: if node-2 became leader without an acknowledged write, that takeover is the decisive moment, and not the later read.
+ */
 import type { CauseKind } from "../../../scenarios/remedies.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import { resumesOldEpoch } from "../../facts/leaders.ts";

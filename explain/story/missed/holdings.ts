@@ -1,4 +1,7 @@
-/** The one question from which a missing or outdated value is explained: who held a change when? */
+/**
+ * Defines `Holdings`, which says how far a change had got on each node at each moment, and so explains a missing or stale value.
+ * Example: when x = 1 was acknowledged, node-1 had synced it, node-2 had only received it, and node-3 had nothing.
+ */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import type { CrashKind } from "../../facts/outages.ts";

@@ -7,7 +7,7 @@ import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Change, FactOf } from "../fact.ts";
 
-/** Explains a miss by the moves of its key between groups: one left the change behind, or a former owner answered. */
+/** Explains a missing change by a move of its key between shard groups: the move left the change behind, or the old owner answered. */
 export function missedInMove(miss: StoredMiss): CausalChain | undefined {
   const { run, lineage, first, at } = miss;
   if (replicaOf(first).group === undefined) return undefined;

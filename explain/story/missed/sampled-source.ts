@@ -1,4 +1,4 @@
-/** Answers who held a written value from the samples of a model's logs and databases. */
+/** Explains why a read missed a write, using samples of each node's log and database that were taken in a simulated design's run. */
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyChange } from "../../facts/copy-record.ts";

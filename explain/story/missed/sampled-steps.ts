@@ -1,4 +1,7 @@
-/** Chooses the steps beside the lifelines. The lifelines show each node's true state also where a step is left out. */
+/**
+ * Chooses the steps for the story of a missed write whose copies are all known: where nodes got or lost a copy, and who took over. Steps
+ * may be left out, because a column for each node (its lifeline) shows the state of its copy beside every step.
+ */
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/copy-record.ts";
 import { routineDecisionsOf } from "../../facts/routine-decisions.ts";

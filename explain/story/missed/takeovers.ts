@@ -1,4 +1,4 @@
-/** Reads who took over, on whose answers, and who answered after its lead had ended. */
+/** Reads from the trace which node became leader, on which votes or replies, and whether a deposed leader still answered a client. */
 import { contentText } from "../../contents/content-text.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, type StoryRecord } from "../../facts/events.ts";

@@ -1,4 +1,4 @@
-/** The facts about faults, operations, and the files, logs and statements of programs. */
+/** Declares the facts about injected faults and clients' operations, and about the files, logs and SQL statements of programs. */
 import type { Content, EventFact, Fact } from "../fact.ts";
 import type { FileFact } from "../files/facts.ts";
 import type { StatementFact } from "../statements/facts.ts";

@@ -1,6 +1,6 @@
 /**
- * Completes the story of a finding by one rule: up to its last step, it has the operations on its keys, the crashes
- * and the calls that failed. The rule knows no kind of bug, so it also shows a cause that no causal chain looks for.
+ * Completes a story with the operations on its keys, the crashes and the failed calls that came before its last step. This rule is the same
+ * for all bugs, so it also shows causes that no causal chain looks for, such as a failed rename that a server ignored.
  */
 import { is, recordsIn, findBeginning, type StoryRecord } from "../../facts/events.ts";
 import { clueAt, stepAt, Weight, eventAt, type Clue } from "../clues.ts";

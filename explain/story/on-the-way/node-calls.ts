@@ -1,4 +1,4 @@
-/** Selects the calls between nodes that failed: lost messages, calls without a reply, refusals and broken connections. */
+/** Selects the failed calls between nodes that a story lists: lost messages, calls without a reply, refusals and broken connections. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { definitionOf } from "../../../runs/faults/fault-table.ts";
 import { chainBehind } from "../../facts/cause-chain.ts";

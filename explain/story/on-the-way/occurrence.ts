@@ -1,3 +1,4 @@
+/** Defines which part of a run a story covers, and groups repetitions, so that ten equal failed calls become one step with a count. */
 import type { StoredKind } from "../../../topologies/operations/stored-values.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 import type { Clue } from "../clues.ts";

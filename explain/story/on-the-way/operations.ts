@@ -1,4 +1,4 @@
-/** Selects the operations that a story lists, and gives each its step. */
+/** Selects the clients' operations that a story lists, mainly the reads and writes of the finding's keys, and makes a step of each. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";

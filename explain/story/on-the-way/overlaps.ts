@@ -7,8 +7,8 @@ import type { StoryStep } from "../story.ts";
 const ANSWERS = ["event", "answer"];
 
 /**
- * The step of an operation stands where it was answered, so it would seem to have begun after all steps above it. If a
- * fault or another operation came while it was under way, this makes the step say when it began.
+ * Adds to the step of an operation when the operation began, if a fault or another operation came while it was under way. The step stands
+ * at the time of the answer, so a read that was sent before a crash would otherwise seem to have begun after the crash.
  *
  * @param steps in order of time
  */

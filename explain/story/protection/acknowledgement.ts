@@ -1,4 +1,7 @@
-/** Shows who had synced a write when it was acknowledged. The trace alone shows only when each node applied it. */
+/**
+ * Adds to the story of a safe run which nodes had synced a write when it was acknowledged, such as two of three. This needs samples of the
+ * nodes' logs, because the trace shows only when each node applied the write.
+ */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { copyAt, hasCopy, type CopyChange, type CopyRecord } from "../../facts/copy-record.ts";
 import type { Exchange } from "../../facts/exchanges.ts";

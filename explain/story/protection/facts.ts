@@ -1,4 +1,4 @@
-/** The facts about how a design has protected its data, the files of a shared disk, and the loss of one machine. */
+/** Declares the facts about how a design protected its data, about the files of a shared disk, and about a failover that never came. */
 import type { Change, EventFact, Fact } from "../fact.ts";
 
 /** How many of all `nodes` had synced a write when `host` acknowledged it, and whether a service had it. */

@@ -23,8 +23,8 @@ export interface ProtectionScope {
 }
 
 /**
- * Finds the moment at which the data of a run came closest to harm. The searches know no design, and come in the order
- * of the danger.
+ * Finds the moment at which a safe run came closest to harming its data, such as a leader's crash just after it acknowledged a write. The
+ * searches work for any design. They are tried from the most to the least dangerous situation, and the first match wins.
  */
 export async function followProtection(
   run: SafeRun,

@@ -1,4 +1,7 @@
-/** Finds a read that reached a node which lacked an acknowledged write, and did not get the old value. */
+/**
+ * Finds a stale read that the design prevented: the read reached a node that lacked an acknowledged write, but did not get the old value.
+ * Example: node-2 misses x = 2 during a partition, and then refuses a read of x, or catches up before it answers.
+ */
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { stillLeads, takeoversIn } from "../../facts/leaders.ts";
 import { ancestorsOf, includes, replicaOf } from "../../facts/lineage.ts";
@@ -10,10 +13,10 @@ import type { ReadOutcome } from "./facts.ts";
 import { requestsOf, type Protection, type ReceivedRequest, type SafeRun } from "./requests.ts";
 
 /**
- * Finds the most telling of these reads: one at a deposed leader comes first, and then one that waited for its node.
+ * Returns the clearest prevented stale read: a read at a deposed leader ranks first, then a read that waited for its node to catch up.
  *
- * @param outages limits the search to nodes that one of these outages has hit, and that fell behind during an outage.
- *   By default, the reads of all nodes count
+ * @param outages the trace records of outages, such as crashes and partitions. If given, a read counts only if its node had such an
+ *   outage before the read arrived, and fell behind during an outage. By default, the reads at all nodes count
  */
 export function heldBackRead(run: SafeRun, outages?: readonly StoryRecord[]): Protection | undefined {
   const isAffected = ({ host, index }: StoryRecord): boolean =>

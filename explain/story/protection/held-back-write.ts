@@ -1,4 +1,7 @@
-/** Finds the write that a failover would have lost, if the leader had acknowledged it without waiting for others. */
+/**
+ * Finds a write that a failover would have lost if the leader had acknowledged it without waiting for its replicas.
+ * Example: node-1 is cut off and syncs x = 1, but does not acknowledge it; node-2 then takes over without x = 1.
+ */
 import { copyAt } from "../../facts/copy-record.ts";
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { linkName } from "../../facts/state-samples.ts";
@@ -22,7 +25,7 @@ import {
 /** Each write whose copies are recorded costs a further run. */
 const MAX_RECORDED = 3;
 
-/** @param outages only leaders count that one of these hit before the client stopped waiting */
+/** @param outages a write counts only if its leader had one of these outages before the client stopped waiting */
 export async function heldBackWrite(run: SafeRun, outages: readonly StoryRecord[]): Promise<Protection | undefined> {
   if (outages.length === 0) return undefined;
   if (run.isCompiled) return findCutOffLeader(run, outages);

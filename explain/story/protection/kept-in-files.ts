@@ -1,4 +1,4 @@
-/** Follows an acknowledged write through a change of its node's files, to a read that returned it. */
+/** Finds an acknowledged write that a read still returned after a compaction, a new manifest, or a full copy to a replica. */
 import { tableName } from "../../../engine/base/file-names.ts";
 import { dropsTable, is, recordsIn, tablesIn, type StoryRecord } from "../../facts/events.ts";
 import { replicaOf } from "../../facts/lineage.ts";

@@ -1,4 +1,4 @@
-/** Finds the tables that a compaction replaced while a reader used them, and that outlived its read. */
+/** Finds a table file that a compaction replaced while a reader still used it, and that was not deleted before the read had ended. */
 import { tableName } from "../../../engine/base/file-names.ts";
 import { traceOfRead } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";

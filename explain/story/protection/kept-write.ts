@@ -1,4 +1,7 @@
-/** Follows an acknowledged write through a fault or a move that could have lost it, to a read that returned it. */
+/**
+ * Finds an acknowledged write that survived a fault or a move between shards, and the later read that proves it.
+ * Example: node-1 acknowledges x = 1 and crashes, node-2 takes over, and a read still returns 1.
+ */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { takeoversIn } from "../../facts/leaders.ts";

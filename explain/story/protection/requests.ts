@@ -1,3 +1,4 @@
+/** Finds where clients' requests reached nodes, and defines the types shared by the searches for how a design protected its data. */
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { recordsIn, type StoryRecord } from "../../facts/events.ts";

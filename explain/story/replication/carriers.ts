@@ -1,4 +1,4 @@
-/** Finds the messages and the writes to files that carry the changes of one key. */
+/** Finds the messages and file writes of real servers that contain a change of one key, without knowing the servers' formats. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { accessesOf } from "../../../runs/plans/operation-table.ts";
 import { shownValue } from "../../contents/stored-pairs.ts";

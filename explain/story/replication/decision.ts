@@ -1,4 +1,4 @@
-/** Finds the store that has decided the answer to an operation, and what it had waited for. */
+/** Finds the server that decided the answer to an operation, and the messages that it waited for, such as its followers' replies. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";

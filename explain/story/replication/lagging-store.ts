@@ -1,4 +1,7 @@
-/** Tells why a store that never got a change has answered: it knew of nothing newer, or it came back and did not catch up. */
+/**
+ * Explains why a replica answered a read without a change that it never received: it had heard from no node with the change, or it came
+ * back from an outage and did not catch up. Example: a partition cuts node-3 off, and node-3 keeps serving its old value.
+ */
 import { contentText } from "../../contents/content-text.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type RecordOf, type StoryRecord } from "../../facts/events.ts";

@@ -1,4 +1,7 @@
-/** Tells a replica that has skipped a change from one that only lags. */
+/**
+ * Distinguishes a replica that skipped a change from a replica that only lags.
+ * Example: node-2 never receives x = 1, but writes the later y = 2 to its disk, so it has skipped x = 1.
+ */
 import { shownValue } from "../../contents/stored-pairs.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";

@@ -1,4 +1,7 @@
-/** Tells how the older value that a read has returned came to a store that had the change. */
+/**
+ * Explains how an older value reached a replica that already had the newer change, so that a read returned the older value.
+ * Example: node-2 stores x = 2, and then a delayed message with x = 1 arrives and overwrites it.
+ */
 import { is, type StoryRecord } from "../../facts/events.ts";
 import { Weight } from "../clues.ts";
 import { isLacked, type Holding } from "../missed/holdings.ts";

@@ -1,4 +1,4 @@
-/** Answers who held a change from the bytes of real servers: when it arrived, was written and synced, and when it was lost. */
+/** Works out from the recorded messages and files of real servers when each server received, wrote, synced and lost one change. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";

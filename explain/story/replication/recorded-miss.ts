@@ -1,4 +1,4 @@
-/** Gives a change that real servers have missed the steps and the causes that only their messages and files show. */
+/** Explains why a read from real servers lacks a change, with the steps and causes that their recorded messages and files show. */
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";
 import { findSuccessor, leadershipAt, type Leadership } from "../../facts/leaderships.ts";

@@ -1,4 +1,4 @@
-/** The steps in which a change spreads to a store, and in which it ends there. */
+/** Makes the story steps in which a change reaches a replica: its message arrives or is lost, and the replica confirms and writes it. */
 import { arrivalBehind } from "../../facts/cause-chain.ts";
 import { hasPayload, is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";

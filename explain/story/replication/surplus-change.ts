@@ -1,4 +1,7 @@
-/** Explains a change that took effect twice, or although it was refused. */
+/**
+ * Explains a change that real servers applied twice, or applied although they had refused it.
+ * Example: a follower forwards an increment again after a timeout, and the leader writes both copies to its log.
+ */
 import { contentText } from "../../contents/content-text.ts";
 import type { ContentValue } from "../../contents/contents.ts";
 import { arrivalBehind } from "../../facts/cause-chain.ts";

@@ -1,4 +1,4 @@
-/** The steps in which the roles and the links of a cluster change. */
+/** Makes the story steps in which a server becomes leader or steps down, or a partition or pause ends, and explains two rival leaders. */
 import { is, recordsIn, type StoryRecord } from "../../facts/events.ts";
 import { findStepDown, leadershipAt, type Leadership } from "../../facts/leaderships.ts";
 import { eventAt, rankFirst, Weight, stepAt, type Clue } from "../clues.ts";

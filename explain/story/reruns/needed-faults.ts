@@ -55,7 +55,8 @@ const EXCLUDABLE: readonly FaultKind[] = ["short-transfer", "clock-skew", "clock
 const UNTIMED: readonly FaultKind[] = ["clock-step", "kill-process"];
 
 /**
- * Removes all faults, and then each one once, and keeps those without which the finding does not come again.
+ * Finds the injected faults that a finding needs, by rerunning the plan without any fault and then without each fault in turn.
+ * Example: a run has a partition and a crash. If the write is still lost without the partition, the story shows only the crash.
  *
  * @param isExplained whether the clues show the whole cause, so that faults which may not matter would only distract
  */

@@ -1,3 +1,4 @@
+/** Loads the saved results of reruns for the table of designs and hazards, so that its stories appear without running plans again. */
 import recorded from "./recorded-reruns.json" with { type: "json" };
 import type { KnownReruns, RerunResults } from "../../experiments/rerun-results.ts";
 

@@ -26,8 +26,8 @@ export type Runner = Pick<RunPlanOptions, "drain" | "databases">;
 type Cure = Repair & Pick<Remedy, "result">;
 
 /**
- * Runs the plan on each repair until one cures. A mode that keeps its promises only by allowing the harm is no remedy, and the
- * result says so.
+ * Reruns the plan with each candidate fix, such as reading from the primary, until a fix removes the harm or the finding. A mode that keeps
+ * its promises only because it allows the harm does not count as a fix, and the result says so.
  *
  * @param read the operation that showed the trouble
  * @returns undefined if no repair cures this run

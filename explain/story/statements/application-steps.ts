@@ -1,4 +1,4 @@
-/** The steps of an application's statements: which connection carried a change, which server lagged, and what got stuck. */
+/** Makes story steps from an application's SQL: which connection changed a key, which standby lagged, and which connections hung. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { isHeard, type StoryRecord } from "../../facts/events.ts";
 import { sendingOf } from "../../facts/exchanges.ts";

@@ -1,4 +1,4 @@
-/** The facts about the statements that programs have sent to a database. */
+/** Declares the facts about the statements that programs sent to a database, such as a statement that failed or whose reply was lost. */
 import type { Fact } from "../fact.ts";
 import type { Selection } from "./select-transactions.ts";
 

@@ -1,4 +1,4 @@
-/** Tells the SQL error behind a failed request. An application's own reply seldom says more than "status 500". */
+/** Finds the SQL error behind a failed request, because an application's own reply seldom says more than "status 500". */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { propertiesOf } from "../../../runs/judge/finding-table.ts";
 import type { Finding } from "../../../runs/scenario.ts";

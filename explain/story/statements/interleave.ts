@@ -1,4 +1,7 @@
-/** Puts the statements of some transactions in one order, and finds the rows between which their dependencies lie. */
+/**
+ * Lays out the statements of a few transactions as a table, with a column for each transaction and the rows in order of time. Each
+ * dependency links two rows. Example: the SELECT of T1 is linked to the UPDATE of T2 that overwrote the value which T1 read.
+ */
 import { describeValue } from "../../../checkers/support/describe-value.ts";
 import type { MicroOperation } from "../../../checkers/transactions/micro-operation.ts";
 import type { Message } from "../../../host/text/message.ts";

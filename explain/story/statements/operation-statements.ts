@@ -8,7 +8,7 @@ import type { ToldRun } from "../told-run.ts";
 import { spanOf, compareBeginnings, type Statement, type Transaction } from "./transaction.ts";
 import type { DatabaseConnection } from "../../contents/statement-journal.ts";
 
-/** Finds the statements that were sent for an operation, as far as the trace proves that. */
+/** Finds the database statements that were sent for a client's operation, as far as the trace proves that they belong to it. */
 export class OperationStatements {
   private readonly run: ToldRun;
   private readonly sent: readonly Transaction[];

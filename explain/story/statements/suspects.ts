@@ -1,6 +1,6 @@
 /**
- * Finds transactions with a pattern that often explains a wrong value. A checker names only the operations that
- * contradict each other, which may be just the final read of a run.
+ * Finds pairs of transactions with a pattern that often explains a wrong value. A checker may name only the final read of a run, which does
+ * not show the cause. Example: two overlapping transactions both read a balance of 100, and each writes its own new balance.
  */
 import { MILLISECOND } from "../../../host/time.ts";
 import {

@@ -1,4 +1,4 @@
-/** Adds the statements of transactions to the story of a finding. */
+/** Adds to a story the statements of the transactions behind its finding, so that a reader sees how those transactions overlapped. */
 import { definitionOf } from "../../../runs/faults/fault-table.ts";
 import type { FaultReport } from "../../../runs/faults/fault-report.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";

@@ -1,4 +1,4 @@
-/** What a run shows of one transaction, whichever way its statements were recorded. */
+/** Defines a transaction and its statements as a run recorded them, and classifies a statement by its SQL, such as a read or a write. */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { StoryRecord } from "../../facts/events.ts";
 

@@ -1,4 +1,4 @@
-/** Finds the compactions that have taken a table away, or have rewritten a change. */
+/** Finds the compaction that removed a table file which a read needed, or that rewrote a client's change, and adds it to a story. */
 import { tableName } from "../../../engine/base/file-names.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";
 import { baseName } from "../../contents/formats/files.ts";

@@ -1,3 +1,4 @@
+/** Chooses the story steps in which a node became leader or stepped down, and the steps of an operator, such as a promotion. */
 import { Weight, clueAt, type Clue } from "../clues.ts";
 import type { Fact } from "../fact.ts";
 import type { FieldChange } from "../../facts/field-history.ts";

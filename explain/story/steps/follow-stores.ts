@@ -11,8 +11,8 @@ import { isRead } from "../../contents/shown-operations.ts";
 const MAX_STORES = 4;
 
 /**
- * Follows the value of a write through a design's internal keys, such as the entries of a log: what each of them held
- * before, and what replaced the value. The keys that clients use are left to lineage.ts.
+ * Follows the value of a write through a design's internal keys, such as log entries: what each key held before, and what replaced the
+ * value. Example: entry 7 holds x = 1 until a new leader overwrites it. For the keys that clients use, see facts/lineage.ts.
  */
 export function storeClues(run: ToldRun, write: RecordedOperation | undefined, at: StoryRecord | undefined): Clue[] {
   const value: unknown = write && (writtenBy(write) ?? write.input);

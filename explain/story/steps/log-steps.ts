@@ -1,4 +1,7 @@
-/** Chooses the lines of the programs' logs that belong to a story, by how rare they are. It reads none of their words. */
+/**
+ * Chooses the lines of the programs' logs that a story quotes: rare lines near a decisive moment, such as a takeover or a restart. The
+ * meaning of a line plays no part, so this works for any server.
+ */
 import { patternOfLine } from "../../../host/text/line-pattern.ts";
 import { MILLISECOND } from "../../../host/time.ts";
 import { findBeginning, is, recordsIn, type StoryRecord } from "../../facts/events.ts";

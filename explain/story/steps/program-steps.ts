@@ -1,6 +1,6 @@
 /**
- * Steps for a compiled program. The trace has its messages, its calls on files and its log, but not what it stores or
- * decides, so these steps state nothing about that.
+ * Makes the story steps for a compiled program, such as a failed file call, the last lines of its log, and its exit. The trace has the
+ * program's messages, file calls and log, but not what the program stores or decides, so no step claims to know that.
  */
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import type { Finding } from "../../../runs/scenario.ts";

@@ -2,7 +2,7 @@ import { contains } from "../../../topologies/sharded/route-table.ts";
 import { Weight, type Clue } from "../clues.ts";
 import { namesKey, type StoryRecord } from "../../facts/events.ts";
 
-/** Reads what the groups of a sharded cluster have traced about their commands. Other designs have no such events. */
+/** Makes story steps from the commands that the groups of a sharded cluster applied, such as freezing a range and handing it over. */
 
 /** Returns the events of shards' commands. Every replica of a group applies the same entry; only the first counts. */
 export function commandsIn(records: readonly StoryRecord[]): StoryRecord[] {

@@ -7,7 +7,7 @@ import { commandsIn, isCommand } from "./shard-steps.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { Subject } from "./state-steps.ts";
 
-/** Chooses the events that bear on a finding about the state of nodes. */
+/** Chooses the trace events that may explain a finding about the state of nodes, such as a log truncation before a broken invariant. */
 
 /** Returns the last losses of the nodes concerned, and of the node whose message they were reacting to. */
 export function setbackClues(run: ToldRun, { at, group }: Subject, hosts: readonly string[]): Clue[] {

@@ -9,7 +9,7 @@ import { isDown } from "../../facts/outages.ts";
 import type { ToldRun } from "../told-run.ts";
 import type { FieldsChanged, State } from "../chains/facts.ts";
 
-/** Finds the fields that a finding has compared, and the steps that changed them. */
+/** Finds the fields of a node's state that a failed check compared, such as a commit index, and the steps that last changed them. */
 
 /** What a finding about the state of nodes names. */
 export interface Subject {

@@ -1,4 +1,7 @@
-/** Finds the messages that a node got before it acted. It follows the chain of events, and knows no message by its name. */
+/**
+ * Finds the messages that led a node to act, such as the votes that it received before it became leader. The search follows which event
+ * caused which, and knows no message by its name, so it works for any protocol.
+ */
 import { VERIFIER } from "../../../runs/plans/machine-names.ts";
 import { arrivalBehind, chainBehind, type Moment } from "../../facts/cause-chain.ts";
 import { is, isHeard, recordsIn, type StoryRecord } from "../../facts/events.ts";

@@ -4,8 +4,8 @@ import type { TraceRecord } from "../../../sim/trace.ts";
 import type { StoryStep } from "../story.ts";
 
 /**
- * Returns the record in whose row a step of the story stands. A story shows the change of a copy after all records of
- * the simulator's step. If a fault hits several nodes at once, the last of those records is of another node.
+ * Returns the index of the trace record in whose timeline row a story step is shown. A story places the change of a copy after all records
+ * of its simulator step, but if a fault hits several nodes at once, the last of these records belongs to another node.
  */
 export function findRowOfStep(
   { record, event, hosts, wrong, evidence }: StoryStep,

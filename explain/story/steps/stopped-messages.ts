@@ -1,4 +1,4 @@
-/** Finds the messages that did not get from one node to another, and says whether they carried a write. */
+/** Finds the messages from one node to another that were dropped or delayed, and says whether they contained a given write. */
 
 import { shownValue } from "../../contents/stored-pairs.ts";
 import { isRoutineMessage } from "../../facts/traffic.ts";

@@ -1,3 +1,4 @@
+/** Makes the clues (candidate story steps) in which a node stores a version of a key, or a client learns how its operation ended. */
 import { traceOfCall } from "../../../runs/judge/operation-trace.ts";
 import type { RecordedOperation } from "../../../runs/clients/operation-log.ts";
 import { findClientProblem } from "../answering-node.ts";

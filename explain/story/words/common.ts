@@ -1,4 +1,4 @@
-/** Words the facts that all stories share. */
+/** Turns the facts that all kinds of stories share into sentences, such as a trace event, a received message or a client's answer. */
 import { checkedMessage, isMessageId } from "../../../messages/english.ts";
 import { printable } from "../../../messages/printable.ts";
 import { NOTHING } from "../../../runs/describe-stored.ts";

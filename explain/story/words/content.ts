@@ -1,4 +1,4 @@
-/** Words what a message or a file contains: its type and the changes that it carries, and then its other fields. */
+/** Describes a message or a file write in words: its type, the changes in it, and then its other fields, such as "term 8, last 5". */
 import { decodedValue, fieldsOf, isOnlyTransport } from "../../../host/message-name.ts";
 import { contentText } from "../../contents/content-text.ts";
 import { isContentBytes, isContentOmission, type ContentValue } from "../../contents/contents.ts";

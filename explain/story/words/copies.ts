@@ -1,4 +1,4 @@
-/** Words the facts about the copies of a change, and why an answer lacks it. */
+/** Turns into sentences the facts about which nodes had a copy of a change, and about why an answer lacks that change. */
 import { isService } from "../../facts/traffic.ts";
 import type { FactOf } from "../fact.ts";
 import type { CopyFact, Holders, Lead, TookOver, Wrote } from "../missed/facts.ts";

@@ -1,4 +1,4 @@
-/** Words the facts about the files that a user's code writes itself. */
+/** Turns into sentences the facts about files that a user's code writes itself, such as a write that was acknowledged before its fsync. */
 import { messageOf } from "../../wording/record-message.ts";
 import type { Damage, Experiment, FileFact, Unsynced } from "../files/facts.ts";
 import { join, phrase, type Part, type Wordings } from "./phrase.ts";

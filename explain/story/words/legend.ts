@@ -1,4 +1,7 @@
-/** Chooses simple names for a story, and says what they stand for. Facts keep the real names, for JSON and the timeline. */
+/**
+ * Chooses short names for a story's clients, keys and values, as in "Alice writes x = 1", and writes the legend that explains them. The
+ * facts themselves keep the real names, because JSON and the timeline need those names.
+ */
 import type { Message } from "../../../host/text/message.ts";
 import { render } from "../../../messages/render.ts";
 import { shownValues } from "../../../messages/shown-values.ts";

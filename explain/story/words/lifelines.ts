@@ -1,4 +1,4 @@
-/** The marks and headings of the lifelines in a terminal. */
+/** The marks and headings of lifelines: terminal columns that show each node's copy of a write, such as ┆ (unsynced) or ┃ (synced). */
 import type { Message } from "../../../host/text/message.ts";
 import { COPY_STATES } from "../../facts/copy-record.ts";
 import { lifelinesAt, type Lifeline } from "../copies/record-write.ts";

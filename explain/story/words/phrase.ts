@@ -1,3 +1,4 @@
+/** Defines phrases, the text templates with values for their slots from which the sentences of a story are put together. */
 import type { Message } from "../../../host/text/message.ts";
 import type { IdAfter, MessageId } from "../../../messages/english.ts";
 import type { Fact } from "../fact.ts";

@@ -1,4 +1,4 @@
-/** Puts a story's plain names, as in "Alice writes x = 1", in the place of the names of its run. */
+/** Replaces the real names of clients, keys and values in a sentence with a story's short names, as in "Alice writes x = 1". */
 import type { Message } from "../../../host/text/message.ts";
 import { isMessageId } from "../../../messages/english.ts";
 import { rankEpoch } from "../../facts/leaders.ts";

@@ -1,4 +1,4 @@
-/** Words the facts about faults, operations, and the logs and statements of programs. */
+/** Turns into sentences the facts about injected faults, repeated events, and the SQL statements and transactions of programs. */
 import type { FileFact } from "../files/facts.ts";
 import type { FaultFact, ProgramFact } from "../on-the-way/facts.ts";
 import { phrase, type Part, type Wordings } from "./phrase.ts";

@@ -1,4 +1,4 @@
-/** Words the facts about how a design has protected its data, the files of a shared disk, and the loss of one machine. */
+/** Turns into sentences the facts about how a design protected its data, about files of a shared disk, and about a missing failover. */
 import type { Acknowledged, ProtectionFact, Safeguard } from "../protection/facts.ts";
 import { phrase, type Phrase, type Wordings } from "./phrase.ts";
 

@@ -1,4 +1,4 @@
-/** Words the facts about the values and states of nodes. */
+/** Turns into sentences the facts about the values and states of nodes, such as a field that changed or two replicas that differ. */
 import type { TraceValue } from "../../../host/trace.ts";
 import { isMessageId } from "../../../messages/english.ts";
 import { shortened } from "../../../messages/format.ts";

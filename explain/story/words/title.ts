@@ -11,7 +11,7 @@ import { RETURN_OF_WRITES, valuesOf } from "../topic.ts";
 
 export const ILLUSTRATION_TITLE: Message = { id: "story-title-illustration", params: {} };
 
-/** A story's title is about one run, so it names the invariant, or the operation whose result a model does not allow. */
+/** Returns the title of a finding's story. It names the broken invariant, or the call whose result the workload's model forbids, if any. */
 export function titleOf(finding: Finding): Message {
   const [title, { invariant, call, value }] = [titleMessage(finding), finding.message.params];
   const isOfModel = finding.kind === "workload-violated" && finding.rule === undefined;

@@ -1,4 +1,4 @@
-/** Turns a fact into its sentence. */
+/** Turns a fact into its sentence, a translatable message, by filling the fact's text template with the fields of the fact. */
 import type { Message } from "../../../host/text/message.ts";
 import { printable } from "../../../messages/printable.ts";
 import { rankEpoch } from "../../facts/leaders.ts";

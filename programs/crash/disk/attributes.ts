@@ -1,3 +1,4 @@
+/** Keeps the owner, times and permissions of simulated files, and decides which unsynced chmod calls a power loss undoes. */
 import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";

@@ -25,7 +25,7 @@ export interface OpenFile {
   position: number;
 }
 
-/** The system calls on open files. */
+/** Simulates the system calls on file descriptors, such as open, read, write, fsync and close, with the errors that Linux gives. */
 export class Descriptors {
   private readonly calls: SystemCalls;
   protected readonly opened = new Map<number, OpenFile>();

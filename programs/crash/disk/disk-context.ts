@@ -2,7 +2,7 @@ import { EVEN_SCHEDULER } from "../../../runs/crash/states/no-write-back-disk.ts
 import { SlabPool } from "../../../sim/fs/slab.ts";
 import { Kernel } from "../../../sim/kernel.ts";
 
-/** What all copies of a disk share. */
+/** The memory pool, kernel and limits that a simulated disk shares with all the copies that a crash test makes of it. */
 export interface DiskContext {
   readonly kernel: Kernel;
   readonly slabs: SlabPool;

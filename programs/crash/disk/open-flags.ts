@@ -1,3 +1,4 @@
+/** Converts Node's open modes, such as "r+" or "wx", to POSIX flags, and says what the flags allow. */
 import { constants } from "node:fs";
 
 const { O_APPEND, O_CREAT, O_DSYNC, O_EXCL, O_RDONLY, O_RDWR, O_SYNC, O_TRUNC, O_WRONLY } = constants;

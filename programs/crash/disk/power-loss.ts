@@ -1,3 +1,4 @@
+/** Applies a power loss to a simulated disk, or makes its unsynced changes durable, as the kernel's write-back would. */
 import { applyCrash, settleEverything } from "../../../sim/fs/power-loss/crash.ts";
 import { crashChoices } from "../../../sim/fs/power-loss/crash-choice.ts";
 import type { Volume } from "../../../sim/fs/volume.ts";

@@ -1,3 +1,4 @@
+/** Chooses the paths of the simulated disk. Its root cannot exist on the real disk, so a call that bypasses the simulation fails. */
 import { statfsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { resolve } from "node:path";

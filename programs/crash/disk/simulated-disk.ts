@@ -16,7 +16,7 @@ export type Target = string | number;
 
 const withLinks = new WeakSet<object>();
 
-/** The files that a library works on. Each method is one system call, and fails like Linux's. Paths are absolute. */
+/** The simulated disk of the library under test. Each method is one system call, takes absolute paths, and fails as on Linux. */
 export class SimulatedDisk extends SystemCalls {
   readonly files: Descriptors = new Descriptors(this);
   /**

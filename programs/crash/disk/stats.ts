@@ -1,3 +1,4 @@
+/** Builds the `Stats` and `Dirent` objects that `fs.stat` and `fs.readdir` return for simulated files. */
 import fs, { constants, type Dirent, type Stats } from "node:fs";
 import type { AnyInode } from "../../../sim/fs/inode.ts";
 import { PAGE_BYTES, pagesOf } from "../../../sim/fs/page.ts";

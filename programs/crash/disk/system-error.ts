@@ -1,3 +1,4 @@
+/** Creates the errors of the simulated disk with the same message and fields as Node's, because libraries test for codes like ENOENT. */
 import { getSystemErrorMap } from "node:util";
 import { Errno } from "../../../sim/fs/errno.ts";
 

@@ -7,7 +7,8 @@ import { filesOf, nameOf } from "../folder-content.ts";
 const TOLERATE_TAIL = msg`give each record a checksum, and drop an incomplete last record when opening.`;
 
 /**
- * Suggests a change to the library that prevents a failure. Returns undefined if the calls do not show what is missing.
+ * Suggests a fix for the library, such as waiting for an fsync before it acknowledges a save. Returns undefined if the recorded calls do
+ * not show what is missing.
  */
 export function adviceFor(failure: Failure): Translatable | undefined {
   const { where, problem, recording, point } = failure;

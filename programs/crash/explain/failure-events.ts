@@ -21,7 +21,7 @@ export interface FailureEvent {
   readonly call?: number;
 }
 
-/** Lists what happened up to a failure. */
+/** Lists the events that led to a failure: the library's file calls with their source lines, the acknowledged saves, and the crash. */
 export function eventsOf({ where, recording, point, afterFault }: Failure): FailureEvent[] {
   const [first] = where.crashes;
   // After a fault, list the calls up to the end of the run: even calls that changed nothing show how the library

@@ -15,7 +15,8 @@ export interface Remains {
 }
 
 /**
- * Compares a disk before and after a power loss.
+ * Compares a disk before and after a power loss, and lists which unsynced changes were lost and which were kept.
+ * Example of a lost change: "data.json: 0 of 120 bytes long".
  *
  * @param state the outcome of the power loss
  */

@@ -1,3 +1,4 @@
+/** Parses the arguments of `node:fs` functions as Node does. For example, a path may be a string, a Buffer or a file URL. */
 import { Buffer } from "node:buffer";
 import { fileURLToPath, URL } from "node:url";
 import { nodeError } from "../disk/system-error.ts";

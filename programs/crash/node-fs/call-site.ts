@@ -1,3 +1,4 @@
+/** Finds the source line that made a file call, so that a failure's message can point to the line in the library. */
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
 

@@ -8,7 +8,7 @@ import { transferOf } from "./arguments.ts";
 /** Performs an operation by name; see operations.ts. */
 export type Perform = (name: string, ...args: readonly unknown[]) => Promise<unknown>;
 
-/** An open file as `fs.promises.open` returns it. */
+/** Stands in for the `FileHandle` that `fs.promises.open` returns, for a file on the simulated disk. */
 export class SimulatedFileHandle extends EventEmitter {
   /** -1 once the file is being closed. */
   fd: number;

@@ -1,3 +1,4 @@
+/** Implements Node's functions for folders, such as `mkdir`, `rm`, `readdir` and `opendir`, on the simulated disk. */
 import fs, { type Dirent } from "node:fs";
 import { dirname, join } from "node:path";
 import { direntOf } from "../disk/stats.ts";

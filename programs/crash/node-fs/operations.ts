@@ -71,8 +71,8 @@ const utimes = (syscall: string) => (context: Context, target: Target, accessed:
   context.disk.utimes(target, syscall, timeOf(accessed), timeOf(modified));
 
 /**
- * Node's functions by name. Each operation serves the synchronous function and those with callbacks and promises. Paths
- * are absolute. One that makes several system calls returns a sequence; see sequence.ts.
+ * The simulated implementations of `node:fs`, by name. For example, `rename` serves `fs.renameSync`, `fs.rename` and `fs.promises.rename`.
+ * Paths are absolute. An operation that makes several system calls returns a generator; see sequence.ts.
  */
 export const OPERATIONS: Readonly<Record<string, (context: Context, ...args: never[]) => unknown>> = {
   open: ({ disk }, path: string, flags?: unknown, mode?: number | string) =>

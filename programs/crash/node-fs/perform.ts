@@ -1,3 +1,4 @@
+/** Runs a `node:fs` call on the simulated disk: at once if it is synchronous, or else letting other calls run between its steps. */
 import fs from "node:fs";
 import { transferOf } from "./arguments.ts";
 import { callersNow, type Callers } from "./call-site.ts";

@@ -8,7 +8,7 @@ import { callingOrLatestProcess, type SimulatedProcess } from "./scope.ts";
 /** The modules that require() has loaded from the simulated disk, and the process that loaded them. */
 const required = new Map<string, SimulatedProcess | undefined>();
 
-/** Lets require() load files from the simulated disk, anew in each process. Node looks for them with native code. */
+/** Lets require() load files from the simulated disk, anew in each process. Node's own lookup is native code, which cannot see them. */
 export function replaceRequire(): void {
   const { cache } = createRequire(`${ROOT}/any.js`);
   const forgetOthers = (): void => {

@@ -1,3 +1,4 @@
+/** Tracks which simulated process makes each `node:fs` call, so that even a call from a later callback reaches that process's disk. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import fs from "node:fs";
 import { setImmediate } from "node:timers";

@@ -12,7 +12,7 @@ export interface Context {
 }
 
 /**
- * A function of Node that makes several system calls, and pauses between them: other operations may run then. It can
- * yield a promise to wait for its result.
+ * A function of `node:fs` that makes several system calls, as `writeFile` opens, writes and closes. It yields between the system calls, so
+ * that other operations can run. It can also yield a promise to wait for the result of that promise.
  */
 export type Sequence<T = unknown> = Generator<unknown, T, unknown>;

@@ -1,3 +1,4 @@
+/** Implements `fs.watch` and `fs.watchFile` for the simulated disk. */
 import { EventEmitter, on } from "node:events";
 import fs, { type Stats } from "node:fs";
 import { basename, dirname, relative } from "node:path";

@@ -1,3 +1,4 @@
+/** Implements `writeFile`, `readFile`, `copyFile` and the like as separate system calls, so that a crash can come between them. */
 import fs, { constants } from "node:fs";
 import { openFlags } from "../disk/open-flags.ts";
 import type { Target } from "../disk/simulated-disk.ts";
