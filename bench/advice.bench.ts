@@ -108,6 +108,6 @@ for (const [place, question] of drawQuestions(options.seed, count).entries()) {
 const others = count - tally.agreeing;
 console.log(
   `${tally.agreeing} of ${count} agree. The page is unsure in ${tally.unsureOfOthers} of the other ${others},`,
-  `and in ${tally.unsure} in all. Measuring took ${Math.round(tally.seconds)} processor seconds.`,
+  `and in ${tally.unsure} in all. Measuring took ${Math.round(tally.seconds)} CPU seconds.`,
 );
 if (tally.agreeing < GOAL * count || tally.unsureOfOthers < others) process.exitCode = 1;

@@ -10,7 +10,7 @@ import { printDecisiveRun, timeHunt } from "./time-hunt.ts";
 const USAGE = `usage: npm run bench alarms -- [options]
   --seed S         the first seed of each hunt (default: a new one)
   --runs N         the most runs of each hunt (default 1000)
-  --seconds N      the most processor time of each hunt (default 300)
+  --seconds N      the most CPU time of each hunt (default 300)
   --only NAME,...  only designs whose names begin so: ${Object.keys(CORRECT_DESIGNS).join(", ")}`;
 
 const options = readOptions(USAGE, {

@@ -17,7 +17,7 @@ import { readOptions, refuse } from "./options.ts";
 
 const USAGE = `usage: npm run bench:engine -- [--part NAME] [--keys SIZES] [--rounds N] [--only ROWS] [--engines NAMES] [--directory PATH]
 
-  --part       only "workloads" (those of db_bench) or "large" (processor time, latency, space and memory beyond the cache)
+  --part       only "workloads" (those of db_bench) or "large" (CPU time, latency, space and memory beyond the cache)
   --keys       entries to load; several sizes, separated by commas (default: 100000, and 500000,2000000 for "large")
   --rounds     how often all is done anew; medians are printed (default: 3, above 200000 keys 1)
   --only       a regular expression: only workloads whose "name, mode" it matches are timed

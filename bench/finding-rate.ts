@@ -19,7 +19,7 @@ function limitCount(count: number, z: number): number {
 }
 
 function formatInterval(rate: number, low: number, high: number): string {
-  return `${rate.toFixed(2)} findings per processor minute (${low.toFixed(2)} to ${high.toFixed(2)})`;
+  return `${rate.toFixed(2)} findings per CPU minute (${low.toFixed(2)} to ${high.toFixed(2)})`;
 }
 
 export function describeRate({ findings, minutes, hunts, findingHunts }: Exposure): string {

@@ -12,7 +12,7 @@ const MIN_CONTROL_SECONDS = 180;
 
 const USAGE = `usage: npm run bench jepsen -- [options]
   --seed S         the first seed of each hunt (default 1)
-  --seconds N      the most processor seconds for each finding (default 1200)
+  --seconds N      the most CPU seconds for each finding (default 1200)
   --only NAME,...  only analyses whose adapters' paths begin so, such as mysql or redis/wait
   --no-controls    hunt only the findings`;
 

@@ -25,7 +25,7 @@ const MAX_FINDINGS = 3;
 const USAGE = `usage: npm run bench mistakes -- [options]
   --set NAME         one of ${[...SETS.keys()].join(", ")} (default replication)
   --seeds S,...      the first seed of each hunt (default 1,100001,200001)
-  --seconds N        the most processor seconds of each hunt (default 120)
+  --seconds N        the most CPU seconds of each hunt (default 120)
   --only NAME,...    only mistakes whose names begin so, such as zab or c-3
   --checkout FOLDER  hunt with the version of Faultline that is built in this folder
   --plans            do not hunt, but check that each mistake fails its plan, and that the correct server passes it`;

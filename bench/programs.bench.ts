@@ -37,7 +37,7 @@ const rate = seeds / (cpuSeconds() - before);
 
 console.log(`express and fetch, ${seeds} seeds, Node ${process.versions.node}`);
 print([
-  ["seeds per processor second", `${rate.toFixed(1)} (at least ${WANTED} are wanted)`],
+  ["seeds per CPU second", `${rate.toFixed(1)} (at least ${WANTED} are wanted)`],
   ["peak memory", `${Math.round(process.resourceUsage().maxRSS / 1_024)} MB`],
 ]);
 if (rate < WANTED) process.exitCode = 1;

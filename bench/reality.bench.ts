@@ -156,7 +156,7 @@ async function compare(design: Topology, { highest, rest, half, full }: Measured
     ["round trip at half load", both(half.roundTrips)],
     ["sync at rest", syncs(rest)],
     ["sync at half load", syncs(half)],
-    ["processor time of a write", [rest, half, full].map(({ writeCost }) => ms(writeCost)).join(", ")],
+    ["CPU time of a write", [rest, half, full].map(({ writeCost }) => ms(writeCost)).join(", ")],
     ["processes stood still", [rest, half, full].map(standstill).join(", ")],
   ]);
   return factors;

@@ -17,12 +17,12 @@ const groupOf = ({ name }: Target): string => name.slice(0, name.indexOf("/") + 
 
 const USAGE = `usage: npm run bench search -- [options]
   --only NAME,...    only flaws whose names begin so: ${[...new Set(FLAWED.map(groupOf))].join(" ")}
-  --seconds N        the most processor time of each search (default 180)
+  --seconds N        the most CPU time of each search (default 180)
   --runs N           the most runs of each search (default 100000)
   --seeds A,B,C      the first seeds, at least --runs apart (default 1)
   --checkout FOLDER  search with the version of Faultline that is built in this folder
   --correct          search the designs without a flaw; each finding is a false alarm or a bug to repair
-  --scenarios        also print the runs and the processor time of each scenario`;
+  --scenarios        also print the runs and the CPU time of each scenario`;
 
 const options = readOptions(USAGE, {
   only: { type: "string", default: "" },

@@ -67,7 +67,7 @@ for (const name of options.system) {
     if (!agrees) process.exitCode = 1;
     console.log(
       `${agrees ? "✔" : "✘"} ${name} ${design}: estimate ${estimate} / full speed ${rate} = ${(estimate / rate).toFixed(2)}`,
-      `(${inFlight} in progress, ${Math.round(cpuSeconds() - before)} processor seconds)`,
+      `(${inFlight} in progress, ${Math.round(cpuSeconds() - before)} CPU seconds)`,
     );
   }
 }

@@ -60,7 +60,7 @@ const turns = Number(readOptions(USAGE, { turns: { type: "string", default: "3" 
 if (!Number.isSafeInteger(turns) || turns < 1) refuse(USAGE);
 const program = buildTurmoil();
 
-console.log(`rounds per processor second, medians of ${turns} turns, Node ${process.versions.node}`);
+console.log(`rounds per CPU second, medians of ${turns} turns, Node ${process.versions.node}`);
 for (const { name, seeds, ...workload } of WORKLOADS) {
   const timeBytes = (): Promise<number> => timeFaultline(startWithBytes, workload, seeds);
   const timeBlocks = (): Promise<number> => timeFaultline(startWithBlocks, workload, seeds);

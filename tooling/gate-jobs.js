@@ -217,7 +217,7 @@ export const SECOND_TIER = [
       `npm run test:browser -- ${START}`,
       "node test/browser/labels.js",
     ],
-    inputs: [...PAGE, "hunt", "loading", "examples", "docs/results.md", "tooling/renew"],
+    inputs: [...PAGE, "hunt", "loading", "examples", "docs/report.md", "tooling/renew"],
     replaces: "page",
     needs: ["chromium"],
     waits: true,

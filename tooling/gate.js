@@ -40,7 +40,7 @@ async function runJob({ name, commands, checksPlatform = false }, processors, fa
   const script = `exec 2>&1; time { ${commands.join(" && ")}; }`;
   const child = spawn("taskset", ["--cpu-list", processors.join(), "bash", "-c", script], {
     cwd: root,
-    env: { ...process.env, PATH: folders.join(delimiter), TIMEFORMAT: "%0R s, with %0U + %0S s of processor time" },
+    env: { ...process.env, PATH: folders.join(delimiter), TIMEFORMAT: "%0R s, with %0U + %0S s of CPU time" },
     stdio: ["ignore", "pipe", "inherit"],
   });
   process.stdout.write(`== ${name} has started\n`);

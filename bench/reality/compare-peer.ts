@@ -19,7 +19,7 @@ export const COMPARED = { latency: latencyOf, throughput: (sample: Sample) => SE
 /** The raw figures behind the ratios, each with its title and its formatter. */
 const SHOWN: readonly (readonly [string, (sample: Sample) => number, (value: number) => string])[] = [
   ["write", latencyOf, ms],
-  ["leader's processor time", costOf, (cost) => `${Math.round(cost / MICROSECOND)} µs`],
+  ["leader's CPU time", costOf, (cost) => `${Math.round(cost / MICROSECOND)} µs`],
   ["rate by the clock", ({ writes, duration }) => (writes * SECOND) / duration, (rate) => `${Math.round(rate)}/s`],
 ];
 

@@ -67,7 +67,7 @@ export async function measurePeer(
   given: readonly string[],
 ): Promise<MeasuredPeer | undefined> {
   if (process.platform !== "linux") {
-    console.log(`${peer.id} was NOT measured: its processor time can only be read on Linux.`);
+    console.log(`${peer.id} was NOT measured: its CPU time can only be read on Linux.`);
     return undefined;
   }
   const programs = findPrograms(peer.programs, given);

@@ -104,7 +104,7 @@ export class WatchedThread<Job, Result, Note extends { readonly type: string }> 
     let seen: number | undefined;
     const watch = setInterval(() => {
       if (budget?.check()?.spent === "computing") {
-        const reason = `the job has used its ${maxSeconds} s of processor time`;
+        const reason = `the job has used its ${maxSeconds} s of CPU time`;
         this.finish({ kind: "broken", reason, isOutOfCpuTime: true });
       }
       const sign = heartbeat();

@@ -27,7 +27,7 @@ export function readTimeoutFactor(): number {
 
 /** Says what was measured, that the limit is ours, and how to raise it. */
 export function describeHang({ spent, seconds }: Hang): string {
-  const measured = spent === "computing" ? "of processor time" : "of waiting, in real time";
+  const measured = spent === "computing" ? "of CPU time" : "of waiting, in real time";
   return `no progress in ${seconds} s ${measured}; this limit is Faultline's, and ${TIMEOUT_FACTOR} multiplies it`;
 }
 

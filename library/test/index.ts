@@ -141,7 +141,7 @@ export function assertHolds(given: ScenarioGiven, options: AssertOptions = {}): 
 /** The options of {@link assertCases}. */
 export interface CaseOptions extends PlanOptions {
   /**
-   * The number of variants with other timing to try of each case. If the faults of a case no longer fit the design,
+   * The number of timing variants to try of each case. If the faults of a case no longer fit the design,
    * twice as many new plans are searched. With 0, only the case's own plan runs. Default: 40.
    */
   readonly variants?: number;

@@ -74,7 +74,7 @@ export class ProgramThread implements Runner {
   private describeLoop(): string {
     const [first, further] = [MAX_BUSY_SECONDS * this.timeoutFactor, MAX_BUSY_SECONDS_AGAIN * this.timeoutFactor];
     return (
-      `computed without waiting for ${first} s of processor time (${further} s in further runs); ` +
+      `computed without waiting for ${first} s of CPU time (${further} s in further runs); ` +
       `look for an endless loop, or multiply this limit of Faultline's with ${TIMEOUT_FACTOR}`
     );
   }

@@ -55,7 +55,7 @@ function injectEach(builder: ItemPlan, kinds: readonly DrawnKind[]): void {
   builder.targetsOneNode = true;
   for (const kind of kinds) {
     builder.writeOldData();
-    const end = builder.now + builder.outage + builder.patience;
+    const end = builder.now + builder.outage + builder.timeout;
     builder.injectIntoStores(drawAddedFault(builder.random, kind), end - builder.now);
     builder.now += builder.period;
     builder.writeOldData();

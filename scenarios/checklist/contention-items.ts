@@ -51,7 +51,7 @@ export function listContentionItems({ design, storage: { writeTime } }: Subject)
 
 function follow(builder: ItemPlan, { clients, end }: Contention): void {
   // An operation may have to wait for the locks of all others.
-  builder.patience = REQUEST_TIMEOUT;
+  builder.timeout = REQUEST_TIMEOUT;
   builder.lag = MAX_LAG;
   for (const { name, workload, steps } of clients) for (const step of steps) builder.addStep(step, name, workload);
   builder.now = end;

@@ -81,7 +81,7 @@ export class ItemPlan extends PlanBuilder {
   /** The time of the next step, counted from when the cluster is ready. */
   now: Duration = 0;
   /** How long clients wait for an answer. Set it before the first step. */
-  patience: Duration;
+  timeout: Duration;
   /** How far clients may fall behind their steps, beyond what outages explain. */
   lag: Duration = 0;
   /** The node whose disk calls the faults wait for. */
@@ -118,7 +118,7 @@ export class ItemPlan extends PlanBuilder {
     const pace = paceOfWrites(speeds.storage, this.pace);
     this.period = pace.period;
     this.outage = pace.outage;
-    this.patience = pace.patience;
+    this.timeout = pace.patience;
   }
 
   createKey(): string {
@@ -227,11 +227,11 @@ export class ItemPlan extends PlanBuilder {
 
   /** Waits until the clients have given up and the nodes serve again. */
   awaitRecovery(): void {
-    for (const step of this.awaitChange(this.patience + 2 * (this.outage + this.period))) this.doubtfulTries.add(step);
+    for (const step of this.awaitChange(this.timeout + 2 * (this.outage + this.period))) this.doubtfulTries.add(step);
     if (this.speeds.application === undefined) return;
     // An application learns only from a failed request that its connection is dead. That must not be the next change.
     this.perform(this.createRead(this.lastKey === "" ? this.createKey() : this.lastKey));
-    this.now += this.patience;
+    this.now += this.timeout;
   }
 
   /**
@@ -251,7 +251,7 @@ export class ItemPlan extends PlanBuilder {
 
   /** Returns the plan. Its healing reads every key. */
   finish(): DrawnPlan {
-    const { patience, settings, now } = this;
+    const { timeout, settings, now } = this;
     // Clients fall behind while nodes are down.
     const after = now + Math.min(now, DEFAULT_LIMIT) + this.lag;
     // The schedule is paced by the profile, so it needs the same machines.
@@ -272,7 +272,7 @@ export class ItemPlan extends PlanBuilder {
     });
     const clients = plan.clients.map(({ steps, ...client }) => ({
       ...client,
-      patience,
+      patience: timeout,
       keepAlive: true,
       ...(this.sharesMachine && { machine: CLIENTS, healthChecks: true }),
       steps: steps.filter((step) => !this.doubtfulTries.has(step) || !this.crashesNext(step.aim?.until ?? 0)),

@@ -48,14 +48,14 @@ function exceedLimits(rank: Item["rank"], limits: readonly number[], needs: Need
     rank,
     needs,
     plan(builder) {
-      builder.patience = Math.max(builder.patience, SECOND);
+      builder.timeout = Math.max(builder.timeout, SECOND);
       builder.writeOldData();
       endFaultFree(builder);
       for (const limit of limits) {
         const key = builder.write(undefined, Math.min(LARGEST_VALUE, limit + builder.random.between(8, 200)));
         builder.perform(builder.createRead(key));
         builder.write();
-        builder.now += builder.patience;
+        builder.now += builder.timeout;
         if (needs === "power-loss") builder.losePower();
         else builder.restart();
       }
@@ -67,11 +67,11 @@ function approachLimits(rank: Item["rank"], limits: readonly number[]): Item {
   return {
     rank,
     plan(builder) {
-      builder.patience = Math.max(builder.patience, SECOND);
+      builder.timeout = Math.max(builder.timeout, SECOND);
       endFaultFree(builder);
       for (const limit of limits) {
         for (let bytes = limit - MAX_OVERHEAD; bytes <= limit + 1; bytes++) builder.write(undefined, bytes);
-        builder.now += builder.patience;
+        builder.now += builder.timeout;
         builder.restart();
       }
     },
@@ -101,7 +101,7 @@ export function listEmptyStoreItems({ design, storage }: Subject): Item[] {
     const keys = builder.reuseKeys(EMPTIED_KEYS);
     const compactAndRestart = (): void => {
       performActions(builder, builder.node, listSafeActions(design));
-      builder.now += builder.patience;
+      builder.now += builder.timeout;
       builder.restart();
     };
     for (let place = 0; place < changes; place++) builder.write(pickInTurn(keys, place), storage.valueBytes);

@@ -48,7 +48,7 @@ export function listStallItems(subject: DiskSubject): Item[] {
       rank: 2,
       needs: "power-loss",
       plan(builder) {
-        builder.patience = LONG_STALL;
+        builder.timeout = LONG_STALL;
         stall(builder, last, LONG_STALL + 5 * builder.period, LONG_STALL);
       },
     },
@@ -64,7 +64,7 @@ function writeDuringSlowSync(subject: DiskSubject, phase: Phase): Item {
     rank: 0,
     needs: "power-loss",
     plan(builder) {
-      builder.patience = Math.max(builder.patience, SLOW.patience);
+      builder.timeout = Math.max(builder.timeout, SLOW.patience);
       enterPhase(builder, subject, phase, () => {
         builder.injectIntoStores({ kind: "disk-slow", factor: SLOW.factor }, SLOW.reads * SLOW.readEvery);
         builder.crash({ kind: "power-loss", keeps: "nothing" }, { trigger: awaitAnswer(2) });

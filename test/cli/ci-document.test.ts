@@ -78,17 +78,19 @@ function shell(command: string, folder: string): Promise<{ readonly code: number
   });
 }
 
+const DIVIDED_HUNT = shellCommands("docs/hunting.md").filter((command) => command.includes(".blob"));
+
 beforeAll(bundled);
 
 describe.each([
-  { page: "docs/ci.md", suite: null, nightSuite: null },
-  { page: "docs/own-tests.md", suite: "ci", nightSuite: "nightly" },
-])("$page", ({ page, suite, nightSuite }) => {
+  { page: "docs/ci.md", suite: null, nightSuite: null, more: DIVIDED_HUNT },
+  { page: "docs/own-tests.md", suite: "ci", nightSuite: "nightly", more: [] },
+])("$page", ({ page, suite, nightSuite, more }) => {
   test("its shell commands work one after the other", { tags: ["long"] }, async () => {
     const folder = folderWithNpx();
     const files = readFileSync(join(ROOT, page), "utf8").matchAll(/<!-- file: (\S+) -->\s+```\w+\n([^]*?)```/g);
     for (const [, name, content] of files) writeFileSync(join(folder, name), content);
-    for (const command of new Set(["npx faultline init", ...shellCommands(page)])) {
+    for (const command of new Set(["npx faultline init", ...shellCommands(page), ...more])) {
       expect(command).toMatch(/^npx (--no-install )?faultline /);
       const { code, output } = await shell(lightened(command), folder);
       // With so little work, a run may leave some expectations undecided.

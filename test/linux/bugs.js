@@ -5,14 +5,13 @@
 import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, delimiter, join } from "node:path";
-import { findMissingLine } from "../../tooling/manual/excerpts.js";
 import { GO_VERSIONS, pathWithGo, provideNewRust } from "../../tooling/programs/compilers.js";
 import { check } from "../package/tools.js";
 
 /** One variant shows that the repair does not depend on the timing of the case. Some servers take a minute for each. */
 const VARIANTS = "1";
 
-/** The package has only this folder, whose case the README replays. The others come from the checkout. */
+/** The package has only this folder. The others come from the checkout. */
 const PACKED = "redis";
 
 /** Steps that name the causes of these cases, and that the shortened story in a terminal must keep. */
@@ -38,18 +37,6 @@ export function checkBugs(project) {
     check(`${server} has a case`, cases.length > 0);
     for (const name of cases) checkCase(project, folder, name);
   }
-  for (const page of ["README.md", "README.zh-CN.md"]) checkQuotedReplay(project, page);
-}
-
-/**
- * @param {import("./project.js").Project} project
- * @param {string} page
- */
-function checkQuotedReplay(project, page) {
-  const text = readFileSync(join(import.meta.dirname, "../..", page), "utf8");
-  const [, words = "", excerpt = ""] = /^\$ npx faultline replay (.+)\n([^`]+)/m.exec(text) ?? [];
-  const story = project.faultline(["replay", ...`node_modules/faultline/${words}`.split(" ")]).stdout;
-  check(`${page} quotes the story of its case`, excerpt !== "" && findMissingLine(excerpt, story) === undefined, story);
 }
 
 /**

@@ -47,7 +47,7 @@ export async function commandReference(manual: ReadonlyMap<string, string>): Pro
     ),
     `The other commands are ${others.map(linkTo).join(", ")}.`,
     "Words in capitals stand for your own values, square brackets mark what is optional, and `...` marks what can be\n" +
-      "repeated. All commands use the same [exit codes](ci.md#exit-codes). `faultline --version` prints the version and the build.",
+      "repeated. Commands use [these exit codes](ci.md#exit-codes), unless their section names others. `faultline --version` prints the version and the build.",
     "## Common options",
     ...table("option of every command", [
       ...Object.entries(GENERAL_OPTIONS).map(optionRow),

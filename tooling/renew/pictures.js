@@ -1,4 +1,4 @@
-/** The films of both READMEs and the picture of a hunt, which are screenshots of the page without a report and of a hunt's page. */
+/** The films of both READMEs and the pictures of the guides, which are screenshots of the page without a report and of a hunt's page. */
 import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -84,16 +84,34 @@ async function openHunt(page) {
   await page.waitForSelector(".diagram-number");
 }
 
-/** @param {Page} page */
-async function readHunt(page) {
-  return String(await page.evaluate(scriptForText(".hunt-head, .hunt-findings")));
+/** Opens the table of hazards. @param {Page} page */
+async function openTable(page) {
+  await openFilm(page);
+  await page.waitForSelector("table.hazards");
 }
 
-/** Returns the page from its headline to the end of the finding. @param {Page} page */
-async function shootHunt(page) {
-  const clip = await findClip(page, ".hunt-head", ".hunt-findings", { above: 20, below: 14 });
-  return encodePng(await page.screenshot({ fullPage: true, clip }));
+/** Opens a paused cluster in the playground. @param {Page} page */
+async function openPlayground(page) {
+  await page.setViewportSize({ width: 1240, height: 900 });
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await page.goto(`${address}#playground?design=wal-stream:async&did=900000.write.x`);
+  await page.waitForSelector('.live-stage[aria-busy="false"]');
 }
+
+/**
+ * Returns how to shoot and read the part of a page from one element to another.
+ *
+ * @param {string} first a selector
+ * @param {string} last a selector
+ * @param {string} [compared] a selector for the texts that are the same each time
+ */
+const showing = (first, last, compared = `${first}, ${last}`) => ({
+  async shoot(/** @type {Page} */ page) {
+    const clip = await findClip(page, first, last, { above: 20, below: 14 });
+    return encodePng(await page.screenshot({ fullPage: true, clip }));
+  },
+  read: async (/** @type {Page} */ page) => String(await page.evaluate(scriptForText(compared))),
+});
 
 /**
  * Returns the rectangle with the whole width of the page, from the top of one element to the bottom of another.
@@ -150,7 +168,14 @@ function runFfmpeg(screenshots, timing, filter, format) {
 const PICTURES = [
   { path: "docs/pictures/film.png", locale: "en-GB", open: openFilm, shoot: shootFilm, read: readFilm },
   { path: "docs/pictures/film.zh-CN.png", locale: "zh-CN", open: openFilm, shoot: shootFilm, read: readFilm },
-  { path: "docs/pictures/hunt.png", locale: "en-GB", open: openHunt, shoot: shootHunt, read: readHunt },
+  { path: "docs/pictures/hunt.png", locale: "en-GB", open: openHunt, ...showing(".hunt-head", ".hunt-findings") },
+  { path: "docs/pictures/table.png", locale: "en-GB", open: openTable, ...showing("table.hazards", "table.hazards") },
+  {
+    path: "docs/pictures/playground.png",
+    locale: "en-GB",
+    open: openPlayground,
+    ...showing(".design-choice", ".live", ".design-choice"),
+  },
 ];
 
 /**

@@ -7,7 +7,7 @@ import { COMMAND_INPUTS, faultline, generating, loadProduct, readText, RenewErro
 const FOLDER = "out/renew/start";
 const REPORT = `${FOLDER}/report.json`;
 
-const PAGE = "docs/results.md";
+const PAGE = "docs/report.md";
 
 /**
  * Returns a report of this build, from an earlier try if there is one.

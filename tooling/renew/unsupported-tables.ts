@@ -63,11 +63,11 @@ function listSizes(): Unsupported["sizes"] {
     `${count(mebibytes)} MiB, and ${count(entries)} files and folders`;
   return [
     [
-      "processor time of WebAssembly without waiting",
+      "CPU time of WebAssembly without waiting",
       `${compiled.MAX_BUSY_SECONDS} s; after a run has reached that, ${compiled.MAX_BUSY_SECONDS_AGAIN} s`,
     ],
     [
-      "processor time of a native program without a system call",
+      "CPU time of a native program without a system call",
       `${native.MAX_BUSY_SECONDS} s; ${JAVA.maxBusySeconds} s in Java`,
     ],
     [

@@ -45,7 +45,7 @@ function place(nodes: readonly string[]): Placement {
 export function backupMode(id: string, parts: ObjectStoreParts): Topology {
   return {
     id,
-    summary: "one node uploads its log in the background; a person restores it",
+    summary: "one node uploads its log in the background; an operator restores it",
     promises: [
       { property: "linearizable" },
       // A change waits up to a second for its upload, and a request that is not answered takes another.

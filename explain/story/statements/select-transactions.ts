@@ -59,7 +59,7 @@ export class TransactionSelector {
     return { pattern: "dependent", transactions, dependencies };
   }
 
-  /** @param isCalm whether the finding needs no fault, so that any overlap is suspect */
+  /** @param isFaultFree whether the finding needs no fault, so that any overlap is suspect */
   selectSuspects(isFaultFree: boolean): Selection | undefined {
     const { named, keys, finding } = this;
     const end = Math.max(finding.time, ...named.map(({ returned }) => returned?.time ?? 0));

@@ -66,7 +66,7 @@ export class ClusterPlan implements Members {
   /** Call this before the first step. Clients then wait for longer than any outage lasts. */
   useWatchers(): void {
     const { builder } = this;
-    builder.patience = Math.max(builder.patience, this.failovers(CLIENT_TIMEOUT));
+    builder.timeout = Math.max(builder.timeout, this.failovers(CLIENT_TIMEOUT));
     builder.sharesMachine = true;
   }
 

@@ -56,7 +56,7 @@ test("a node's code that loops or waits for ever is stopped, and the error names
   const remedy = "this limit is Faultline's, and FAULTLINE_TIMEOUT_FACTOR multiplies it";
   const messageOf = (seed: number) => failures.get(seed)?.message.replace(/event \d+/, "event N");
   expect(messageOf(1)).toBe(
-    `endless loop in the code of n2 (spinner), in event N: no progress in 0.4 s of processor time; ${remedy}`,
+    `endless loop in the code of n2 (spinner), in event N: no progress in 0.4 s of CPU time; ${remedy}`,
   );
   expect(failures.get(1)?.place.lastEvents.length).toBeGreaterThan(0);
   // Other systems do not tell which thread has used the processor.

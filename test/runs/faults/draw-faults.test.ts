@@ -161,11 +161,11 @@ describe("a new kind of fault", () => {
 function withMoreDraws(scenario: Scenario): Scenario {
   return {
     ...scenario,
-    plan: (random): DrawnPlan =>
+    plan: (random, seed): DrawnPlan =>
       scenario.plan((purpose) => {
         const stream = random(purpose);
         if (purpose === "faults") stream.uint32();
         return stream;
-      }),
+      }, seed),
   };
 }

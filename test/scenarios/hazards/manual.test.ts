@@ -10,12 +10,10 @@ function nameColumns(reads: string): string {
 }
 
 test.each<readonly [string, string, RegExp]>([
-  ["README.md", HAZARD_COUNT.en, /(?<=under )\w+(?= hazards)/g],
-  ["README.zh-CN.md", HAZARD_COUNT["zh-CN"], /.(?=种险情)/g],
-  ["docs/results.md", HAZARD_COUNT.en, /\w+(?= scenarios, the \*\*hazards)/g],
-  ["docs/results.md", `${nameColumns("replica")}; ${nameColumns("primary")}`, /\b([A-Z], )*[A-Z] (and|to) [A-Z]\b/g],
+  ["docs/report.md", HAZARD_COUNT.en, /\w+(?= scenarios, the \*\*hazards)/g],
+  ["docs/report.md", `${nameColumns("replica")}; ${nameColumns("primary")}`, /\b([A-Z], )*[A-Z] (and|to) [A-Z]\b/g],
   [
-    "docs/results.md",
+    "docs/report.md",
     HAZARDS.map(({ column, letter }) => `${letter}, \`${column.name}\``).join("; "),
     /\b[A-Z], `[\w-]+`/g,
   ],

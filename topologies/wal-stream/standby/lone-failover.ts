@@ -10,7 +10,7 @@ import { Failover, refusal, type FailoverRequest } from "../failover.ts";
  *
  * Two nodes cannot tell a lost partner from a broken link, so the operator has the third vote, like the monitor of
  * pg_auto_failover: they remember which node may have changes that the other lacks, and never go on without that node.
- * There must be only one such person.
+ * There must be only one such operator.
  */
 export class LoneFailover extends Failover {
   /** The nodes that may have acknowledged changes alone. Before the first poll, that must be assumed of both nodes. */

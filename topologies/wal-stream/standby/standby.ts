@@ -60,7 +60,7 @@ function electorates(nodes: ReadonlyMap<string, NodeState>): string[][] {
 
 const design = walStream({
   id: "wal-stream:standby",
-  summary: "a synchronous standby on two machines; a person lets one run alone",
+  summary: "a synchronous standby on two machines; an operator lets one run alone",
   settings: { sync: "semi" },
   promises: walStreamSemi.promises,
   faultModel: withLeases(toleratesLostDisks("minority"), false),

@@ -169,7 +169,7 @@ describe("a run ends without a verdict if the program", () => {
       "system calls",
       SLOW,
     ],
-    ["never waits", forever(""), "10 s of processor time", SLOW],
+    ["never waits", forever(""), "10 s of CPU time", SLOW],
   ];
   for (const [name, parts, line, options = {}] of cases) {
     test(name, options, async () => {
