@@ -53,7 +53,8 @@ export default defineConfig({
       },
       {
         name: "posix",
-        description: "Needs a real disk, symbolic links or a shell of Linux or macOS, so Windows skips it.",
+        description:
+          "Needs a real disk, symbolic links, the paths or the tools of Linux or macOS, so Windows skips it.",
         skip: process.platform === "win32",
       },
     ],

@@ -13,7 +13,7 @@ import { connectInspector, type CodePlace } from "./inspector.ts";
  * Matches the function and the place in a stack's line: a URL in a module, or a path in a CommonJS file. Both may have
  * parentheses.
  */
-const PLACE = /^\s+at (?:async )?(?:(.*?) \()??((?:file:\/\/|[A-Z]:\\|\/).*?):(\d+):(\d+)\)?$/gm;
+const PLACE = /^\s+at (?:async )?(?:(.*?) \()??((?:file:\/\/|[A-Z]:[\\/]|\/).*?):(\d+):(\d+)\)?$/gm;
 
 /**
  * Returns the place in a user's own file that threw or caused an error, as FILE:LINE:COLUMN. Failing that, it is a

@@ -75,7 +75,9 @@ const output = ["--reporter=./tooling/short-reporter.js", "--silent=passed-only"
 const isWindows = process.platform === "win32";
 const omitted = [...(isThorough ? [] : ["slow", "long"]), ...(isWindows ? ["posix"] : [])];
 if (isWindows)
-  process.stdout.write("Skipping the tests that need a real disk, symbolic links or a shell of Linux or macOS.\n");
+  process.stdout.write(
+    "Skipping the tests that need a real disk, symbolic links, the paths or the tools of Linux or macOS.\n",
+  );
 const words = [vitest, "run", ...output, ...omitted.flatMap(omitTagged), ...given];
 const tested = ended(spawn(process.execPath, words, { cwd: root, env, stdio: "inherit" }));
 const outcomes = [];

@@ -163,7 +163,7 @@ describe("a command", () => {
   test("help describes every command, and its examples work", async () => {
     const [, , examples = "", ...groups] = (await answer("help")).out.split("\n\n");
     const described = [...groups.join("\n").matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name);
-    const [, replay = ""] = /npx faultline (replay .*)/.exec(examples) ?? [];
+    const [, replay = ""] = /faultline (replay .*)/.exec(examples) ?? [];
     expect((await answer(replay)).err).toBe("");
     expect(described.sort()).toEqual([...commands.keys()].sort());
   });

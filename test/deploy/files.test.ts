@@ -1,3 +1,4 @@
+// @module-tag posix
 // run.js runs the files of deploy/. These are the properties that one machine without Docker or GitHub cannot show by running.
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -84,13 +84,7 @@ async function openHunt(page) {
   await page.waitForSelector(".diagram-number");
 }
 
-/** Opens the table of hazards. @param {Page} page */
-async function openTable(page) {
-  await openFilm(page);
-  await page.waitForSelector("table.hazards");
-}
-
-/** Opens a paused cluster in the playground. @param {Page} page */
+/** Opens the playground during a write. @param {Page} page */
 async function openPlayground(page) {
   await page.setViewportSize({ width: 1240, height: 900 });
   await page.emulateMedia({ reducedMotion: "reduce" });
@@ -107,7 +101,7 @@ async function openPlayground(page) {
  */
 const showing = (first, last, compared = `${first}, ${last}`) => ({
   async shoot(/** @type {Page} */ page) {
-    const clip = await findClip(page, first, last, { above: 20, below: 14 });
+    const clip = await findClip(page, first, last, { above: 10, below: 14 });
     return encodePng(await page.screenshot({ fullPage: true, clip }));
   },
   read: async (/** @type {Page} */ page) => String(await page.evaluate(scriptForText(compared))),
@@ -169,7 +163,6 @@ const PICTURES = [
   { path: "docs/pictures/film.png", locale: "en-GB", open: openFilm, shoot: shootFilm, read: readFilm },
   { path: "docs/pictures/film.zh-CN.png", locale: "zh-CN", open: openFilm, shoot: shootFilm, read: readFilm },
   { path: "docs/pictures/hunt.png", locale: "en-GB", open: openHunt, ...showing(".hunt-head", ".hunt-findings") },
-  { path: "docs/pictures/table.png", locale: "en-GB", open: openTable, ...showing("table.hazards", "table.hazards") },
   {
     path: "docs/pictures/playground.png",
     locale: "en-GB",

@@ -77,8 +77,6 @@ async function takeStep(page, below) {
 /** Returns what a screen shows of its address. @param {Page} page */
 async function readScreen(page) {
   await page.waitForSelector("main h1");
-  if (/#(m\d|run)\//.test(page.url()))
-    await page.waitForSelector(".run-tabs, .run-progress [role=status] ~ *, .notice");
   return page.evaluate(() => ({
     tab: document.querySelector(".page-nav [aria-current]")?.hash.split("?")[0],
     rows: [...document.querySelectorAll("table.hazards tr[data-topology]")].map(({ dataset }) => dataset.topology),

@@ -1,3 +1,4 @@
+// @module-tag posix
 // These tests need no Go. Those that compile are in test/wasi/builds/.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { existsSync, readFileSync, renameSync, utimesSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";

@@ -56,7 +56,7 @@ describe("with --lang zh-CN, no English sentence is left in", () => {
   test.each(["list", "claims", "help"])("%s", { tags: ["slow"] }, async (command) => {
     const { code, out } = await answer(`${command} --lang zh-CN`);
     expect(code).toBe(0);
-    const lines = out.split("\n").map((line) => line.replace(/npx faultline .*/, ""));
+    const lines = out.split("\n").map((line) => line.replace(/npx .*/, ""));
     expect(lines.filter((line) => ENGLISH.test(line))).toEqual([]);
   });
 

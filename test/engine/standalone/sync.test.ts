@@ -1,3 +1,4 @@
+// @module-tag posix
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { openDatabase, WriteBatch } from "../../../engine/index.ts";

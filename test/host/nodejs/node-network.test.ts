@@ -1,3 +1,4 @@
+// @module-tag posix
 /** What only a real network has: descriptors, and other programs. The rest is in ../contract/. */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

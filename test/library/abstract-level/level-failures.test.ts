@@ -1,3 +1,4 @@
+// @module-tag posix
 import { expect, test } from "vitest";
 import type { FileSystem } from "../../../host/file-system.ts";
 import { FileSystemError } from "../../../host/file-system-error.ts";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { chmod, open, rename, stat, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, openAsBlob } from "node:fs";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import fs from "node:fs";
 import { copyFile, open, rename, unlink, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";

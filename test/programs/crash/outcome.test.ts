@@ -1,3 +1,4 @@
+// @module-tag posix
 import { expect, test } from "vitest";
 import { describeValue } from "../../../programs/crash/outcome.ts";
 

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { execFileSync } from "node:child_process";
 import { hasSubscribers } from "node:diagnostics_channel";
 import { createRequire, isBuiltin } from "node:module";

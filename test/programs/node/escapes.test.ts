@@ -1,3 +1,4 @@
+// @module-tag posix
 // Everything that these programs aim at is a server on 127.0.0.1 or a temporary file of the test itself.
 import childProcess from "node:child_process";
 import crypto from "node:crypto";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { once } from "node:events";
 import net from "node:net";
 import { expect, test } from "vitest";

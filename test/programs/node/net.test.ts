@@ -1,3 +1,4 @@
+// @module-tag posix
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
 import http from "node:http";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import type { webcrypto } from "node:crypto";
 import dns from "node:dns";
 import { join } from "node:path";

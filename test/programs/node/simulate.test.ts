@@ -1,3 +1,4 @@
+// @module-tag posix
 import { expect, test, vi } from "vitest";
 import { simulate, type Sim, type SimulateOptions } from "../../../programs/node/index.ts";
 import { simulateSettingsOf } from "../../../programs/node/options.ts";

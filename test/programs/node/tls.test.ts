@@ -1,3 +1,4 @@
+// @module-tag posix
 /** What differs from real TLS, or needs several machines. differential/tls.cjs compares the rest with Node. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";

@@ -1,3 +1,4 @@
+// @module-tag posix
 /** TypeScript must print in a simulation what it prints in Node after tsc has compiled it. */
 import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { expect, test } from "vitest";
 import { SECOND } from "../../../host/time.ts";
 import { drawFaults } from "../../../runs/faults/draw-faults.ts";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { expect, test } from "vitest";
 import { placesOf } from "../../../../programs/crash/node-fs/call-site.ts";
 

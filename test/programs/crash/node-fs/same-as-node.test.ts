@@ -1,3 +1,4 @@
+// @module-tag posix
 import fs from "node:fs";
 import { join } from "node:path";
 import fc from "fast-check";

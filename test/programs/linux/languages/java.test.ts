@@ -1,3 +1,4 @@
+// @module-tag posix
 import { join } from "node:path";
 import { zipSync } from "fflate/browser";
 import { expect, test } from "vitest";

@@ -1,3 +1,4 @@
+// @module-tag posix
 import { chownSync } from "node:fs";
 import { basename, join, relative } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
