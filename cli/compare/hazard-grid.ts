@@ -4,7 +4,13 @@ import { DATA_MARKS } from "../../explain/describe-data.ts";
 import { designName } from "../../messages/design-names.ts";
 import { isMessageId } from "../../messages/english.ts";
 import { figureIn } from "../../report/designs/design-rows.ts";
-import type { HazardCell, HazardFigure, HazardRow, HazardTable } from "../../report/hazard-table.ts";
+import {
+  withSeverity,
+  type HazardCell,
+  type HazardFigure,
+  type HazardRow,
+  type HazardTable,
+} from "../../report/hazard-table.ts";
 import {
   brokenText,
   cellWords,
@@ -81,9 +87,18 @@ export function hasAddresses({ rows }: HazardTable): boolean {
   return rows.some(({ version }) => version === undefined);
 }
 
+/** A newcomer's table calls every stale read stale, without saying whether lag alone explains it. */
+export function simplify(table: HazardTable): HazardTable {
+  const show = (cell: HazardCell): HazardCell =>
+    cell.result === "no-added-harm" ? { ...cell, ...withSeverity("stale-reads") } : cell;
+  return hasAddresses(table)
+    ? table
+    : { ...table, rows: table.rows.map((row) => ({ ...row, cells: row.cells.map(show) })) };
+}
+
 export function drawGrid(out: Terminal, given: HazardTable, options: GridOptions): Grid {
   const isNumbered = hasAddresses(given);
-  const table = isNumbered ? sortByNumber(given) : given;
+  const table = isNumbered ? sortByNumber(given) : simplify(given);
   const { rows } = table;
   const { hasHeadings = true } = options;
   const labels = rows.map((row) => {
@@ -197,7 +212,7 @@ function hazardColumns(out: Terminal, table: HazardTable, style: CellStyle, opti
     const head = style === "marks" || hasAddresses(table) ? [letter, ...words] : words;
     const texts = cellsIn(table).map((cell) => (isPending(cell) ? "·" : writeCell(out, cell, style)));
     const paints = cellsIn(table).map((cell) => (isPending(cell) ? out.dim : paintOfSeverity(out, cell.severity)));
-    const later = cellsIn(expected).map((cell) => writeCell(out, cell, style));
+    const later = cellsIn(simplify(expected)).map((cell) => writeCell(out, cell, style));
     return { head, texts, paints, width: Math.max(...[...head, ...texts, ...later].map(displayWidth)) };
   });
 }

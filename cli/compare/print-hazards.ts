@@ -5,7 +5,16 @@ import { CELL_RESULTS, type CellResult, type HazardTable, type Severity } from "
 import { hazardName, legendOf, recordedNote, SEVERITY_MARKS } from "../../report/hazard-text.ts";
 import { paintOfSeverity } from "../../terminal/print-data.ts";
 import { displayWidth, fit, wrap, type Terminal } from "../../terminal/terminal.ts";
-import { ASSUMED_MARK, DIFFERS_MARK, drawGrid, isAssumed, nameResult, NOTE_MARKS, type Grid } from "./hazard-grid.ts";
+import {
+  ASSUMED_MARK,
+  DIFFERS_MARK,
+  drawGrid,
+  isAssumed,
+  nameResult,
+  NOTE_MARKS,
+  simplify,
+  type Grid,
+} from "./hazard-grid.ts";
 
 /**
  * Prints the table of hazards with its legend. Figures that do not fit into the window are left out.
@@ -18,6 +27,7 @@ export function printHazards(out: Terminal, table: HazardTable, rate?: number): 
   const meanings = grid.figures.map((id) => out.say(`hazard-explain-${id}`, { rate: rate ?? 0 }));
   const isAnyAssumed = table.rows.some((row) => grid.figures.some((id) => isAssumed(row, id)));
   const notes = [
+    [out.say("hazard-explain-primary")],
     [...meanings, ...(meanings.length > 0 && settings !== "" ? [out.say("hazard-explain-stored", { settings })] : [])],
     isAnyAssumed ? [`${ASSUMED_MARK} ${out.say("hazard-explain-assumed")}`] : [],
     [recordedNote(table, out.language) ?? ""],
@@ -27,7 +37,8 @@ export function printHazards(out: Terminal, table: HazardTable, rate?: number): 
 }
 
 /** Explains every symbol in the table. */
-export function drawLegend(out: Terminal, table: HazardTable, { hasWords }: Grid): string[] {
+export function drawLegend(out: Terminal, given: HazardTable, { hasWords }: Grid): string[] {
+  const table = simplify(given);
   const cells = table.rows.flatMap((row) => row.cells);
   const names = table.hazards.map(({ id, letter }) => `${letter} ${hazardName(id, out.language)}`);
   const severities = legendOf(table, out.language);

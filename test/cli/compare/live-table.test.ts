@@ -92,7 +92,7 @@ test("stale reads are not blamed on a compaction before lag has had a run", () =
   table.add(ofRow9("hazard-compaction"), run(1, STALE));
   expect(marksOfRow9()).toBe("······");
   table.add(ofRow9("hazard-lag"), run(1, STALE));
-  expect(marksOfRow9()).toBe("=·~···");
+  expect(marksOfRow9()).toBe("~·~···");
 });
 
 test("erasing goes up by exactly the lines that were drawn", () => {

@@ -32,7 +32,7 @@ test.each(WINDOWS)("in $language and $width columns, the legend has every symbol
   const [grid, legend] = printed(language, false, width)
     .split("\n\n")
     .map((part) => new Set(part.match(/[✔=~!✘¹²†]/g)));
-  expect(grid?.size).toBeGreaterThanOrEqual(7);
+  expect(grid?.size).toBeGreaterThanOrEqual(6);
   expect(legend).toEqual(grid);
 });
 

@@ -43,10 +43,9 @@ test("the first table has no addresses, and the table of all rows has them in or
   expect([main, all].map((text) => text.includes("start --all"))).toEqual([true, false]);
 });
 
-test("advice for a design that the table does not show comes last, and says so", () => {
-  const text = overviewAfter(holding(1));
-  expect(text).toMatch(pattern`${saying("pick-if-scale")}[^]*${saying("pick-if-backup")}.*${saying("pick-not-shown")}`);
-  expect(overviewAfter(holding(1), "all")).not.toMatch(saying("pick-not-shown"));
+test("the advice names only designs that the table shows", () => {
+  expect(overviewAfter(holding(1))).not.toMatch(saying("pick-if-backup"));
+  expect(overviewAfter(holding(1), "all")).toMatch(saying("pick-if-backup"));
 });
 
 test("the command for all rows names the folder, so that it finds the report", () => {
