@@ -47,6 +47,7 @@ test("every design accepts the default value of each switch and setting as a cha
 
 test("values are read and written in their units", () => {
   const design = topologyNamed("wal-stream");
+  expect(readChanges(design, ["silence=１．５ s"])).toEqual(readChanges(design, ["silence=1.5s"]));
   const values = readChanges(design, ["keptBytes=64KiB", "frameBytes=100", "silence=1.5s", "fallbackAfter=0"]);
   expect(values).toEqual({ keptBytes: 65_536, frameBytes: 100, silence: 1.5 * SECOND, fallbackAfter: 0 });
   const written = parametersOf(design).flatMap((each) =>

@@ -1,6 +1,7 @@
 /**
  * Follows every link of the comparison, the charts, the document and the advice, runs the commands that pages offer, and
- * compares the form's answers with the terminal's. It also walks through the page at random. It reads the page of `npm run build`, and lists all faults before it
+ * compares the form's answers with the terminal's. It also walks through the page at random.
+ * It reads the page of `npm run build`, and lists all faults before it
  * fails. `node test/browser/links/run.js [PART...]` runs only the parts `answers`, `commands`, `links` or `walk`.
  */
 import { mkdtempSync, rmSync } from "node:fs";

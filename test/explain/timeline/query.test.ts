@@ -35,6 +35,8 @@ describe("a search", () => {
     ["k:*-finished", [0]],
     ["key:k2", [2]],
     ["000005", [3]],
+    ["/db/*.sst", [3]],
+    ["*.log", []],
     ["启用", [4]],
     ['"n1 installs version 12"', [4]],
     ['"n1 installs version 13"', []],
