@@ -11,7 +11,10 @@ export function untrueOutcome(story: Story, run: TracedRun): string[] {
   const wrong: string[] = [];
   if (harm !== undefined && !harms.some((each) => each.harm === harm.harm && each.allowed === harm.allowed))
     wrong.push(`the run has no such harm: ${harm.harm}`);
-  if (steps.filter(({ protects }) => protects).length !== Number(safe)) wrong.push("not one moment of protection");
+  // A write that has only outlasted a fault owes that to no step of the design.
+  const isProtected = safe && !(story.why.kind === "kept" && story.why.how === "outlasted");
+  if (steps.filter(({ protects }) => protects).length !== Number(isProtected))
+    wrong.push("not one moment of protection");
   const isAsTold = story.isBesideLag ? harms.map((each) => each.harm).join() === "stale-reads" : state === "safe";
   if (safe && (!isAsTold || steps.some((step) => step.wrong))) wrong.push("the run is not safe");
   if (story.cause?.isShownEarly && story.copies && !wasShownEarly(story, run)) wrong.push("nothing was shown early");
