@@ -47,7 +47,7 @@ const EXPLAIN_PARTS = [
   "recording",
   "picture",
   "timeline",
-  "twin",
+  "baseline",
 ];
 
 /** The parts of programs/, in the same way; programs/README.md says what each is for. */
@@ -154,7 +154,7 @@ export default {
     ...orderParts("programs", PROGRAM_PARTS),
     ...platforms,
     {
-      name: "no-words-in-trails",
+      name: "no-words-in-chains",
       comment:
         "a story's steps and cause are chosen from facts; only words/ and the files that finish a story word them",
       severity: "error",

@@ -46,7 +46,7 @@ export function drawLegend(out: Terminal, given: HazardTable, { hasWords }: Grid
     const { severity } = cells.find((cell) => cell.result === result) ?? {};
     const general = severities.find((each) => each.severity === severity);
     const id = `hazard-means-${result}`;
-    const meaning = isMessageId(id) ? out.say(id) : general?.text;
+    const meaning = isMessageId(id) ? out.say(id) : (general?.text ?? "");
     return general === undefined ? [] : [{ ...general, text: nameResult(out, { result }) + out.colon + meaning }];
   };
   const marks = (hasWords ? CELL_RESULTS.toReversed().flatMap(explainResult) : severities).map(({ severity, text }) =>

@@ -27,7 +27,9 @@ export function Verdict({ outcome }: { readonly outcome: RunOutcome }) {
   const brokenPromise = finding && page.say("playground-violated", { finding: page.words(finding.title) });
   const isTitle = data.state === "broken" && main === undefined;
   const title =
-    data.state === "safe" ? page.say("playground-safe") : (isTitle && brokenPromise) || describeData(counted, language);
+    data.state === "safe"
+      ? page.say("playground-safe")
+      : ((isTitle ? brokenPromise : undefined) ?? describeData(counted, language));
   const told = main?.harm ?? finding?.kind;
   return (
     <section data-state={data.state} data-severity={severityOfData(counted)} data-harm={main?.harm}>

@@ -162,7 +162,7 @@ describe("a command", () => {
 
   test("help describes every command, and its examples work", async () => {
     const [, , examples = "", ...groups] = (await answer("help")).out.split("\n\n");
-    const described = [...groups.join("\n").matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name]) => name);
+    const described = [...groups.join("\n").matchAll(/^ {2}([a-z]+) {2,}\S/gm)].map(([, name = ""]) => name);
     const [, replay = ""] = /faultline (replay .*)/.exec(examples) ?? [];
     expect((await answer(replay)).err).toBe("");
     expect(described.sort()).toEqual([...commands.keys()].sort());

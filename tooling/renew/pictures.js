@@ -18,7 +18,7 @@ const MAX_BYTES = 1_000_000;
 export const launchForScreenshots = () => launchChromium(["--disable-lcd-text"]);
 
 /** The seconds for which each frame of the animation stays, and the number of its colours. */
-const ANIMATION = { seconds: 2.5, colours: 32 };
+const ANIMATION = { seconds: 2.5, colours: 24 };
 
 /** Opens the first screen, in a window that is just wide enough for four panels. @param {Page} page */
 async function openFilm(page) {

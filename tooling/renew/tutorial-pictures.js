@@ -20,7 +20,7 @@ const GUIDE = "docs/debugging.md";
 const TIMELINE = { report: "out/hunt.html", step: /x = \d+ is written/, path: "docs/pictures/debugging-timeline.png" };
 
 /** In pixels from the top of the window. */
-const SELECTED_ROW_TOP = 820;
+const SELECTED_ROW_TOP = 600;
 
 /**
  * Follows the guide until it has written its report page, and returns the path of that page.
@@ -42,7 +42,7 @@ async function shootTimeline(report) {
   const browser = await launchForScreenshots();
   try {
     const page = await browser.newPage({ locale: "en-GB", colorScheme: "light", reducedMotion: "reduce" });
-    await page.setViewportSize({ width: 1280, height: 980 });
+    await page.setViewportSize({ width: 1280, height: 680 });
     await page.goto(pathToFileURL(report).href);
     await page.getByRole("link", { name: "Timeline", exact: true }).click();
     await page.getByText(/^Related/).click();

@@ -14,7 +14,7 @@ test.each([
 });
 
 test("a shell reads every quoted word back unchanged", { tags: ["posix"] }, () => {
-  const words = fc.sample(fc.string({ unit: fc.constantFrom(..."a '\"\\$`!*#~;&(é") }), 300);
+  const words = fc.sample(fc.string({ unit: fc.constantFrom(..."a '\"\\$`!*#~;&(é".split("")) }), 300);
   const printed = execFileSync("sh", ["-c", `printf '%s\\0' ${words.map(shellWord).join(" ")}`], { encoding: "utf8" });
   expect(printed.split("\0").slice(0, -1)).toEqual(words);
 });

@@ -14,6 +14,7 @@ import { toJson } from "../../../report-ui/playground/saved-file.ts";
 import { planOfSession } from "../../../report-ui/playground/session-plan.ts";
 import { MODES, newSession, type Act, type Session } from "../../../report-ui/playground/session.ts";
 import { Verdict } from "../../../report-ui/playground/verdict.tsx";
+import type { RunReport } from "../../../runs/run.ts";
 import { answer, bundled } from "../../cli/support/faultline.ts";
 import { plansToTry } from "../../support/thorough.ts";
 import { played } from "../challenges/attempts.ts";
@@ -31,7 +32,7 @@ async function judge(session: Session) {
   const shown = { state: section.attributes.get("data-state"), harm: section.attributes.get("data-harm") };
   const file = join(folder, "playground.json");
   writeFileSync(file, toJson(outcome.plan));
-  const { data, fingerprint } = JSON.parse((await answer(`replay ${file} --json`)).out);
+  const { data, fingerprint } = JSON.parse((await answer(`replay ${file} --json`)).out) as RunReport;
   expect({ ...shown, fingerprint: outcome.fingerprint }, JSON.stringify(session)).toEqual({
     state: data.state,
     harm: data.harms.find(({ allowed }) => allowed === (data.state !== "broken"))?.harm,
@@ -61,7 +62,7 @@ test("two writes that a failover loses are lost writes, and no stale read", asyn
 });
 
 test("a later fault beyond the fault model does not excuse a failed read", async () => {
-  const { steps } = solutionOf("failed-read", "shared-disk:as-written");
+  const { steps } = solutionOf("failed-read", "shared-disk:as-written")!;
   const before = await judge(played("shared-disk:as-written", steps));
   expect(before).toMatchObject({ harm: "failed-reads", isExcused: false });
   expect(await judge(played("shared-disk:as-written", [...steps, on("off", "replica-2")]))).toEqual(before);
@@ -74,7 +75,7 @@ test.for(["node-1", "node-2", "node-3"])("making %s the leader is safe, even if 
 
 test("the steps that win a challenge show its harm", async () => {
   const design = "wal-stream:semi:as-written";
-  expect(await judge(played(design, solutionOf("lose-write", design).steps))).toMatchObject({ harm: "lost-writes" });
+  expect(await judge(played(design, solutionOf("lose-write", design)!.steps))).toMatchObject({ harm: "lost-writes" });
 });
 
 test("a read alone proves nothing", async () => {
