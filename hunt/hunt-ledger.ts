@@ -61,11 +61,14 @@ export function listOwedFailures({ design, profile, schedule, seed }: ScheduledH
   ];
 }
 
-/** A model has no checklist, whose items would stall a sync. The stall has no effect on a model that uses no disk. */
-function listStall({ tried }: HuntSchedule, { counts, entries }: SearchSummary): LedgerRow[] {
+/**
+ * A model has no checklist, whose items would stall a sync and take all unsynced data. A stall in any other scenario does
+ * not count, because no such power loss follows it.
+ */
+function listStall({ tried }: HuntSchedule, { entries }: SearchSummary): LedgerRow[] {
   if (!tried.some(({ name }) => name === RACE_WITH_DISK)) return [];
   const hasRun = entries.some(({ scenario }) => scenario === RACE_WITH_DISK);
-  return [oweFailure("disk-stall", hasRun || hasFired("disk-stall", counts))];
+  return [oweFailure("disk-stall", hasRun)];
 }
 
 function listBasicFaults({ faultModel }: Topology, profile: DesignProfile, counts: Counts): LedgerRow[] {

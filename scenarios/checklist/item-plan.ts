@@ -8,12 +8,12 @@ import { WORKLOAD_KINDS, type ClientWorkload } from "../../runs/plans/plan.ts";
 import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { keyedOperations } from "../../runs/plans/workload-table.ts";
 import type { DrawnPlan } from "../../runs/scenario.ts";
-import { DEFAULT_WRITE_BACK } from "../../sim/fs/virtual-disk.ts";
 import { toleratedAs, type FaultKind } from "../../topologies/definition/fault-model.ts";
 import { isReadOnly } from "../../topologies/operations/operation.ts";
 import { realProgramOf } from "../../topologies/definition/real-program.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
+import { mayRelyOnWriteBack } from "../profile/loss-bound.ts";
 import { machines } from "../kit.ts";
 import type { ClientStep, Duration, Fault, FaultSubject, PlannedOperation } from "../kit.ts";
 import type { RandomStream, WorkloadKind } from "../kit.ts";
@@ -62,11 +62,6 @@ export function chooseHardestCrash({ faultModel: { within } }: ProfiledDesign): 
 /** Returns the crash that production meets most often; undefined if the design tolerates none. */
 export function chooseMildestCrash(design: ProfiledDesign): Fault | undefined {
   return design.faultModel.within.has("kill") ? { kind: "kill" } : chooseHardestCrash(design);
-}
-
-/** A design that may lose the writes of half a minute or more can leave it to the kernel to write its files. */
-function mayRelyOnWriteBack({ promises = [] }: ProfiledDesign): boolean {
-  return promises.some((promise) => promise.property === "loss-bounded" && promise.bound >= DEFAULT_WRITE_BACK.max);
 }
 
 export class ItemPlan extends PlanBuilder {

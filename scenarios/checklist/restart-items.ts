@@ -4,6 +4,7 @@ import { MINUTE } from "../../host/time.ts";
 import { findRarestNeed, needOfFault } from "../../runs/faults/needs.ts";
 import type { KeptPart } from "../../sim/fs/power-loss/kept-part.ts";
 import type { Fault } from "../kit.ts";
+import { findSyncDeadline } from "../profile/loss-bound.ts";
 import { fill, killBeforeSync, listChanges, prepareChange, type Change } from "./activities.ts";
 import { chooseHardestCrash, toleratesOnAll, type ItemPlan } from "./item-plan.ts";
 import {
@@ -76,6 +77,8 @@ function crashAfterChanges(rank: Item["rank"], crash: Fault, changes: readonly C
     needs: needOfFault(crash),
     plan(builder) {
       builder.writeOldData();
+      // A server that may lose its latest writes must still keep these.
+      builder.now += findSyncDeadline(builder.design);
       for (const change of changes) {
         prepareChange(builder, change, builder.random.between(24, 300))();
         builder.restart(crash);

@@ -2,6 +2,7 @@ import { supportedWorkloads } from "../../runs/plans/supported-operations.ts";
 import { DEFAULT_LIMIT } from "../definition/define-scenario.ts";
 import type { DesignProfile, ProfiledDesign } from "../profile/design-profile.ts";
 import { SMALL_ENGINE, PROFILED } from "../profile/profile-plan.ts";
+import { findSyncDeadline } from "../profile/loss-bound.ts";
 import { paceOfFailover } from "../profile/pace.ts";
 import { ALL_NODES, defineScenario, machines, MILLISECOND, holdEverywhere } from "../kit.ts";
 import type { ClientPlan, Duration, FaultSubject, PlannedFault, RandomStream, Scenario, WorkloadKind } from "../kit.ts";
@@ -25,10 +26,13 @@ type StallRound = Readonly<Record<"at" | "stallsAt" | "failsAt" | "end", Duratio
  * A random power loss spares a small file about every second time, so even a store that never syncs would pass one run in
  * five. Every other power loss therefore takes all unsynced data. The built-in designs, which leave `failover` undefined,
  * get thousands of runs, and only random power losses.
+ *
+ * If a design may lose its latest writes, the first write of each round is older than that bound when the stall begins.
  */
 export function stalledDiskOf(design: ProfiledDesign, profile: DesignProfile): Scenario {
   const [workload = "register"] = supportedWorkloads(design);
   const period = Math.max(MILLISECOND, 3 * profile.storage.writeTime);
+  const deadline = findSyncDeadline(design);
   return defineScenario({
     name: "stalled-disk",
     summary: "disks stall while clients write and read, and the power fails before the stall ends",
@@ -38,15 +42,18 @@ export function stalledDiskOf(design: ProfiledDesign, profile: DesignProfile): S
     plan(random) {
       const limits = random("limits");
       const draws = random("faults");
-      const rounds = drawRounds(random("course"), profile, period);
+      const rounds = drawRounds(random("course"), profile, period, deadline);
       const faults = rounds.flatMap((round, place) =>
         drawRoundFaults(draws, profile, round, design.failover !== undefined && place % 2 === 0),
       );
       // If only the faults that the design does not tolerate remain, `isBeyondModel` sees that the scenario is of no use.
       const beyondModel = faults.filter(({ fault }) => !design.faultModel.within.has(fault.kind));
       const after = 2 * Math.max(...rounds.map(({ end }) => end));
+      const hardware = machines("nvme");
       return {
-        ...machines("nvme"),
+        ...hardware,
+        // Write-back would make up for a missing sync during the wait.
+        ...(deadline > 0 && { disks: { ...hardware.disks, writesBack: false } }),
         cluster: { replicas: 2, engine: SMALL_ENGINE, settings: PROFILED.settings },
         clients: drawClients(random("clients"), workload, rounds, period),
         faults: beyondModel.length > 0 ? beyondModel : faults,
@@ -58,13 +65,13 @@ export function stalledDiskOf(design: ProfiledDesign, profile: DesignProfile): S
   });
 }
 
-function drawRounds(random: RandomStream, profile: DesignProfile, period: Duration): StallRound[] {
+function drawRounds(random: RandomStream, profile: DesignProfile, period: Duration, deadline: Duration): StallRound[] {
   const pace = paceOfFailover(profile);
   const recovery = 2 * Math.max(profile.storage.restartTime, pace);
   const rounds: StallRound[] = [];
   let at = 0;
   for (let left = random.between(2, profile.nodes === 1 ? 4 : 2); left > 0; left--) {
-    const stallsAt = at + WARM_UP + drawPercent(random, period, 200, 400);
+    const stallsAt = at + WARM_UP + deadline + drawPercent(random, period, 200, 400);
     // A long stall also outlasts the timeouts after which a store may stop waiting for its disk.
     const failsAt = stallsAt + 10 * period + (random.chance(1, 4) ? drawPercent(random, pace, 100, 400) : 0);
     const end = failsAt + OUTAGE + recovery;

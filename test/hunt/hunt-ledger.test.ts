@@ -24,14 +24,23 @@ function huntStore(given: ReturnType<typeof createStore>, runs: number, more: Pa
   return huntDesign({ design, word: "./store.mjs", seed: 1, cases: folderWith({}), run, ...limits, ...more });
 }
 
-const BOUNDED_LOSS = { promises: ["values-written", "linearizable", { property: "loss-bounded", bound: SECOND }] };
+function boundLoss(bound: number) {
+  return { promises: ["values-written", "linearizable", { property: "loss-bounded", bound }] };
+}
 
 test.each([
-  [1, {}],
-  [12, BOUNDED_LOSS],
-])("a hunt of %i runs goes on, and finds that a store never syncs", async (runs, fields) => {
-  const hunting = hunt(createStore("unsynced", fields), { runs, tries: 0, cases: folderWith({}) });
+  ["any write", 1, {}],
+  ["a write after a second", 1, boundLoss(SECOND)],
+  ["a write after a second", 201, boundLoss(SECOND)],
+  ["a write after 20 seconds", 1, boundLoss(20 * SECOND)],
+])("a short hunt goes on, and finds that a store which must keep %s never syncs (seed %i)", async (_, seed, fields) => {
+  const hunting = hunt(createStore("unsynced", fields), { seed, runs: 1, tries: 0, cases: folderWith({}) });
   await expect(hunting).rejects.toThrow(saying("story-title-lost-write"));
+});
+
+test("a store that may lose a minute of writes need not sync", async () => {
+  const outcome = await huntStore(createStore("unsynced", boundLoss(60 * SECOND)), 20);
+  expect(outcome.findings).toEqual([]);
 });
 
 test("a short hunt of a correct store adds the runs that a pass needs, with any number of workers", async () => {

@@ -33,3 +33,11 @@ test("a server that may lose a minute of writes keeps the write-back on which it
   const plans = await listPlansWithPowerLoss(checkedTopology("store", designOf(storeSource(), { promises })));
   expect(new Set(plans.map(({ disks }) => disks.writesBack))).toEqual(new Set([undefined]));
 });
+
+test("a server that may lose ten seconds of writes and never syncs fails its first item after a write", async () => {
+  const promises = [{ property: "loss-bounded", bound: 10 * SECOND } as const];
+  const source = storeSource({ save: "fs.writeFileSync(log, line); answer();" });
+  const design = checkedTopology("store", designOf(source, { promises }));
+  const plan = (await listPlansWithPowerLoss(design)).find(({ scenario }) => scenario === "check-write");
+  expect((await runQuickly(design, plan)).verdict).toBe("violated");
+});
