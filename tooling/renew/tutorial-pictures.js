@@ -46,6 +46,8 @@ async function shootTimeline(report) {
     await page.goto(pathToFileURL(report).href);
     await page.getByRole("link", { name: "Timeline", exact: true }).click();
     await page.getByText(/^Related/).click();
+    // The page renders only the rows near the window, and opens at the end of the run.
+    await page.evaluate("document.querySelector('.row-scroller').scrollTop = 0");
     const row = page.locator(".row-event:has([data-steps])", { hasText: TIMELINE.step }).last();
     await row.locator("time").click();
     // The guide explains the rows before the selected one, so that row goes to the lower end of the window.
