@@ -40,7 +40,7 @@ const OMIT_INTERNALS = {
 const OMIT_INDENTATION = { name: "omit-indentation", renderChunk: (code) => code.replaceAll(/^ +/gm, "") };
 
 /**
- * Writes NAME.d.ts for each entry, and further files with the types that entries share. The types of bundled packages
+ * Writes NAME.d.ts for each entry, and one further file with the types that entries share. The types of bundled packages
  * are copied in, because users do not install those packages.
  *
  * @param {string} folder a folder within the checkout, from which its packages can be found
@@ -65,7 +65,8 @@ export async function buildDeclarations(folder, entries, peers) {
     // The warning about slow plugins would fail the build on a busy machine.
     checks: { pluginTimings: false },
     experimental: { attachDebugInfo: "none" },
-    output: { dir: folder },
+    // Most shared parts are far smaller than a block of the disk.
+    output: { dir: folder, codeSplitting: { groups: [{ name: "shared.d", minShareCount: 2 }] } },
   });
   rmSync(compiled, { recursive: true });
 }
