@@ -170,7 +170,8 @@ function readScreen(page) {
       design,
       value: mark?.querySelector("title")?.textContent.match(/\d.*$/)?.[0],
       isInView: box !== undefined && box.top >= 0 && box.bottom <= body.ownerDocument.defaultView.innerHeight,
-      variant: find("tr[data-base]")?.dataset.topology,
+      // The page keeps the rows that earlier links have added.
+      variant: [...body.querySelectorAll("tr[data-base]")].map(({ dataset }) => dataset.topology),
       chosen: find(".candidate")?.dataset.topology,
       fits: find(".candidate:first-child:not(:has(.bad))") !== null,
     };
