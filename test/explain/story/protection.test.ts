@@ -45,7 +45,6 @@ test(
 
 test.each([
   [{ kind: "kept", how: "replayed" }, "hazard-crash", "single", "key-replayed", 1],
-  [{ kind: "kept", how: "outlasted" }, "hazard-partition", "single", "fault-ended", 1],
   [{ kind: "table-kept", by: "read" }, "hazard-compaction", "raft:read-index", "tables-released", 27],
 ])("%j is told for %s on %s, and its moment is %s", { tags: ["slow"] }, async (why, scenario, topology, kind, from) => {
   const { story, trace } = await protectedBy(why, scenario, topology, from);
@@ -53,12 +52,20 @@ test.each([
   expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).toBe(kind);
 });
 
+test("a write that outlasts a partition owes that to no step of the design", { tags: ["slow"] }, async () => {
+  const { story, trace } = await protectedBy({ kind: "kept", how: "outlasted" }, "hazard-partition", "single", 1);
+  expect(story.steps.map(({ record }) => trace.records[record].data.kind)).toContain("fault-ended");
+  expect(story.steps.filter(({ protects }) => protects)).toEqual([]);
+});
+
 test(
   "a read that only arrives at a node whose disk was wiped is not said to protect the data",
   { tags: ["slow"] },
   async () => {
     const { story, trace } = await told(readSavedPlan("read-at-wiped-node"), null);
-    expect(trace.records[story.steps.find(({ protects }) => protects).record].data.kind).not.toBe("message-delivered");
+    const protecting = story.steps.filter(({ protects }) => protects);
+    expect(story.safe).toBe(true);
+    expect(protecting.map(({ record }) => trace.records[record].data.kind)).not.toContain("message-delivered");
   },
 );
 
