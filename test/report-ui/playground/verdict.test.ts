@@ -52,7 +52,7 @@ test.for(Object.values(MODES).flat())("random acts on %s get the verdict of a re
 
 const write = { kind: "write", key: "x" } as const;
 const read = { kind: "read", key: "x" } as const;
-const on = (kind: "off" | "isolate", host: string): SolutionStep => ({ kind, host });
+const on = (kind: "off" | "isolate" | "wipe", host: string): SolutionStep => ({ kind, host });
 const operate = (action: string, host: string): SolutionStep => ({ kind: "operate", host, action });
 
 test("two writes that a failover loses are lost writes, and no stale read", async () => {
@@ -66,6 +66,11 @@ test("a later fault beyond the fault model does not excuse a failed read", async
   const before = await judge(played("shared-disk:as-written", steps));
   expect(before).toMatchObject({ harm: "failed-reads", isExcused: false });
   expect(await judge(played("shared-disk:as-written", [...steps, on("off", "replica-2")]))).toEqual(before);
+});
+
+test("a fault beyond the fault model excuses the loss that it causes", async () => {
+  const session = played("single", [write, on("wipe", "node-1"), { kind: "wait", seconds: 4 }, read]);
+  expect(await judge(session)).toMatchObject({ harm: "lost-writes", isExcused: true });
 });
 
 test.for(["node-1", "node-2", "node-3"])("making %s the leader is safe, even if it leads already", async (host) => {
