@@ -14,6 +14,7 @@ import { dataTexts } from "../../report/describe-entry.ts";
 import { topologyFound } from "../../loading/found-again.ts";
 import { printWrapped, type Terminal } from "../../terminal/terminal.ts";
 import { text, UsageError } from "../../terminal/usage-error.ts";
+import { topologies } from "../../topologies/families.ts";
 import { printRow, nameWidth } from "../shell/rows.ts";
 import type { MetricName } from "./metric-names.ts";
 
@@ -36,7 +37,10 @@ export function printScenarioFigure(out: Terminal, report: SuiteReport, question
   const first = [...comparisons.keys()][0];
   if (first === undefined) throw new UsageError(text("error-empty-report"));
   const chosen = oneOf("scenario", scenario ?? first, comparisons);
-  const compared = oneOf("topology", design, new Map(chosen.modes.map((mode) => [mode.topology, mode])));
+  const modes = new Map(chosen.modes.map((mode) => [mode.topology, mode]));
+  if (topologies.has(design) && !modes.has(design))
+    throw new UsageError(text("error-why-no-runs", { path: place, design }), text("error-why-start-all"));
+  const compared = oneOf("topology", design, modes);
   const word = scenarioWord(report, chosen.scenario);
   // Name the report's build rather than this one, so that the replay warns if the seed may now give another run.
   const replay = (seed: number): string =>

@@ -83,11 +83,11 @@ test("start tells what happened to a sound design before it measures it, and the
   const { out, err } = await start(project(CHAIN), " --json");
   expect(JSON.parse(out)).toMatchObject({ ended: "complete", measurements: { designs: [{}] } });
   const heading = saying("hazard-group-own");
-  const outcome = pattern`${heading}[^]*${saying("start-own-no-wipe")}`;
+  const notes = saying("start-own-no-wipe");
   // The long path of the design has a line of its own, above its cells and figures.
   const measured = pattern`${heading}\n.*mine\.ts\n.*\d ms\b`;
   const others = pattern`${saying("hazard-group-raft")}[^]*${saying("pick-title")}`;
-  expect(err).toMatch(pattern`${outcome}[^]*${saying("start-measuring")}[^]*${measured}[^]*${others}`);
+  expect(err).toMatch(pattern`${heading}[^]*${saying("start-measuring")}[^]*${measured}[^]*${notes}[^]*${others}`);
 });
 
 test("the start of a design that uploads whole tables ends, with its throughput measured", LONG, async () => {

@@ -8,8 +8,8 @@ import { simulatePlan } from "../../runs/simulate-plan.ts";
 import { topologies } from "../../topologies/families.ts";
 import { profileDesign } from "../../scenarios/profile/design-profile.ts";
 
-/** A default hunt makes more runs than this, even of the slowest design. */
-const RUNS = 200;
+/** About half of these are tiny runs, which have few kinds of faults. */
+const RUNS = 400;
 
 test.each([...topologies])("a hunt hits %s with every kind of fault that it tolerates", async (id, design) => {
   const options = { drain: new NodeDrain(), answersOnly: true };

@@ -203,8 +203,9 @@ describe("a hunt that goes on past findings", () => {
       expect(code).toBe(0);
       expect(out).toMatch(
         saying("hunt-nothing-new", {
-          runs: saying("count-run", { count: 8 }),
-          known: saying("count-run", { count: /\d/ }),
+          // Before it passes, the hunt adds the runs of its opening.
+          runs: saying("count-run", { count: 20 }),
+          known: saying("count-run", { count: /\d+/ }),
         }),
       );
       const finding = saying("hunt-known-detail", {

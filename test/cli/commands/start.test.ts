@@ -11,12 +11,9 @@ import { comparedBy } from "../../../evaluation/saved/shipped.ts";
 import { COLUMN_IDS } from "../../../report/comparison/columns.ts";
 import { languages, say } from "../../../messages/render.ts";
 import { readSuiteReport } from "../../../report/suite-report.ts";
-import { topologies } from "../../../topologies/families.ts";
 import { pattern, saying } from "../../support/saying.ts";
 import { answer, faultline, withoutColours } from "../support/faultline.ts";
 
-/** Modes for upgrades begin like other designs, and nobody orders an upgrade here. */
-const compared = [...topologies.keys()].filter((id) => !id.startsWith("upgrade:"));
 const folder = mkdtempSync(join(tmpdir(), "faultline-start-"));
 const json = join(folder, "report.json");
 const html = join(folder, "report.html");
@@ -100,8 +97,9 @@ describe("faultline start", () => {
 
   test("writes a report that lists every run with its fingerprint", () => {
     const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
-    expect(new Set(report.entries.map(({ topology }) => topology))).toEqual(new Set(compared));
-    for (const { runs, scenario, topology } of report.entries.filter((entry) => entry.case === null)) {
+    const entries = report.entries.filter((entry) => entry.case === null);
+    expect(new Set(entries.map(({ topology }) => topology)).size).toBe(8);
+    for (const { runs, scenario, topology } of entries) {
       expect(
         runs?.map(({ seed }) => seed),
         `${scenario} on ${topology}`,
@@ -156,18 +154,18 @@ describe("faultline report", () => {
 describe("faultline why", () => {
   test("explains every cell, and prints the command to replay it", async () => {
     for (const metric of ["consistency", ...COLUMN_IDS]) {
-      const { code, out } = await answer(`why raft:as-written ${metric} --report ${json}`);
+      const { code, out } = await answer(`why raft:local-reads ${metric} --scenario primary-crash --report ${json}`);
       expect(code, metric).toBe(0);
       expect(out).toMatch(pattern`${saying("why-seeds", { runs: "1 run", first: 1, last: 1 })}\n`);
       expect(out).toMatch(pattern`${saying("why-definition")} +\w`);
-      expect(out).toContain("npx faultline replay primary-crash --design raft:as-written --seed 1 --build ");
+      expect(out).toContain("npx faultline replay primary-crash --design raft:local-reads --seed 1 --build ");
       for (const line of out.split("\n").slice(0, -3)) expect(displayWidth(line), line).toBeLessThanOrEqual(100);
     }
   });
 
   test("prints the same text with colours", async () => {
     for (const metric of ["consistency", "recovery"]) {
-      const words = `why raft:as-written ${metric} --report ${json}`;
+      const words = `why raft:local-reads ${metric} --report ${json}`;
       const [plain, coloured] = [await answer(words), await answer(words, true)];
       expect(coloured.out).toContain("\u001b[");
       expect(withoutColours(coloured.out)).toBe(plain.out);
@@ -175,9 +173,19 @@ describe("faultline why", () => {
   });
 
   test("suggests valid names if it does not know one", async () => {
-    const { code, err } = await answer(`why raft:leas recovery --report ${json}`);
+    const { code, err } = await answer(`why raft:read-idx recovery --report ${json}`);
     expect(code).toBe(254);
-    expect(err).toMatch(pattern`^error: ${saying("error-unknown-name", { name: "raft:leas" })}\n.*'raft:lease'`);
+    expect(err).toMatch(
+      pattern`^error: ${saying("error-unknown-name", { name: "raft:read-idx" })}\n.*'raft:read-index'`,
+    );
+  });
+
+  test("says how to get the runs of a design that the first table leaves out", async () => {
+    const { code, err } = await answer(`why raft:lease consistency --report ${json}`);
+    expect(code).toBe(254);
+    expect(err).toMatch(
+      pattern`${saying("error-why-no-runs", { design: "raft:lease" })}\s+${saying("error-why-start-all")}`,
+    );
   });
 });
 

@@ -48,7 +48,7 @@ function project() {
   return { ...repository, path, shell, review };
 }
 
-describe("--markdown", { timeout: 120_000 }, () => {
+describe("--markdown", () => {
   beforeAll(bundled, 120_000);
 
   test("gives a user's design a row, and commands that name its commit only while that has its files", () => {

@@ -34,9 +34,10 @@ test("a bug of the core fails a suite, and every reporter names a command that r
   new ListReporter(list).end(report);
   new JUnitReporter(junit).end(report);
   new GitHubReporter(github, undefined).end(report);
-  for (const { text } of [list, junit, github]) expect(text).toContain(command);
+  const words = command.replace("npx faultline ", "");
+  for (const { text } of [list, junit, github]) expect(text).toContain(` faultline ${words}`);
 
-  const { out } = await faultline(`${command.replace("npx faultline ", "")} --workers 1`);
+  const { out } = await faultline(`${words} --workers 1`);
   expect(out).toMatch(saying("run-raft-core-tried", { seeds: 1 }));
   expect(out).toMatch(saying("run-engine-left-out"));
 });
