@@ -51,6 +51,7 @@ export type { Verdict } from "../../runs/judge/verdict.ts";
 export type { FailureOptions } from "./failure.ts";
 export type { HuntResult } from "../../hunt/hunt-result.ts";
 export type { ChecklistCounts, ChecklistResult } from "../../report/hunt/checklist-result.ts";
+export type { ProcedureCoverage } from "../../report/hunt/broken-steps.ts";
 export type { UncalledFunction, UnreachedCode } from "../../report/hunt/unreached.ts";
 export type { UnmetAssertion } from "../../report/hunt/unmet-assertions.ts";
 export { ASSERTION_TYPES, type Assertion } from "../../topologies/definition/assertion.ts";
