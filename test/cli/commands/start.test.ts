@@ -98,7 +98,16 @@ describe("faultline start", () => {
   test("writes a report that lists every run with its fingerprint", () => {
     const report = readSuiteReport(JSON.parse(readFileSync(json, "utf8")));
     const entries = report.entries.filter((entry) => entry.case === null);
-    expect(new Set(entries.map(({ topology }) => topology)).size).toBe(8);
+    expect([...new Set(entries.map(({ topology }) => topology))].toSorted()).toEqual([
+      "raft:local-reads",
+      "raft:read-index",
+      "sharded:as-written",
+      "sharded:read-index",
+      "shared-disk:as-written",
+      "shared-disk:careful",
+      "wal-stream:async",
+      "wal-stream:standby",
+    ]);
     for (const { runs, scenario, topology } of entries) {
       expect(
         runs?.map(({ seed }) => seed),
